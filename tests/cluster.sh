@@ -9,13 +9,15 @@
 #   tests/cluster.sh bootstrap        bootstrap.servers of the cluster
 # From the environment: DIR, data and logs (default: ./braid-cluster); BASE, first port (19000): node I has BASE + 10 * I for
 # Kafka clients, + 1 controller, + 2 Raft, + 3 other brokers, + 4 admin; NODES, how many there are (remembered in DIR);
-# SETTINGS, further key=value for every node, separated by spaces; BRAID, the command of another release.
+# SETTINGS, further key=value for every node, separated by spaces; BRAID, the command of another release;
+# STOP_SECONDS, how long a node may take to stop (60).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 braid=${BRAID:-$here/../bin/braid}
 dir=${DIR:-braid-cluster}
 base=${BASE:-$(cat "$dir/base" 2>/dev/null || echo 19000)}
 nodes=${NODES:-$(cat "$dir/nodes" 2>/dev/null || echo 3)}
+stop_seconds=${STOP_SECONDS:-60}
 
 die() { echo "cluster: $*" >&2; exit 1; }
 port() { echo $((base + 10 * $1 + $2)); }
@@ -57,8 +59,8 @@ signal() {
 }
 await_gone() { # or it would be taken for running when it is started again
   for id in "$@"; do
-    for _ in $(seq 600); do runs "$id" || break; sleep 0.1; done
-    ! runs "$id" || die "node $id did not stop within a minute"
+    for _ in $(seq $((10 * stop_seconds))); do runs "$id" || break; sleep 0.1; done
+    ! runs "$id" || die "node $id did not stop within $stop_seconds s"
     rm -f "$dir/$id.pid"
   done
 }
@@ -78,5 +80,5 @@ case $command in
   resume) signal CONT "$@" ;;
   status) for i in $(seq "$nodes"); do runs "$i" && echo "$(pid "$i") $(grep '^braid ready' "$dir/$i.out" || echo "node $i starts")" || echo "node $i does not run"; done ;;
   bootstrap) bootstrap ;;
-  *) sed -n '2,12s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 1 ;;
+  *) sed -n '2,13s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 1 ;;
 esac

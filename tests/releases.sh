@@ -59,6 +59,15 @@ export BRAID_BOOTSTRAP=$boot
 ) &
 producer=$!
 
+# Release 83ae5b0 now and then hangs in the last step of a stop, as it closes its Raft log. Its shards have other leaders by then, and
+# it is killed, as a service manager would do.
+stop_previous() { # ID
+  if [[ $commit == "$release"* ]]; then
+    STOP_SECONDS=30 "$here/cluster.sh" stop "$1" || "$here/cluster.sh" kill "$1"
+  else
+    "$here/cluster.sh" stop "$1"
+  fi
+}
 takeover() { # ID
   local safe=
   for _ in $(seq 300); do
@@ -69,7 +78,7 @@ takeover() { # ID
     sleep 0.2
   done
   [ -n "$safe" ] || { cat "$work/check" >&2; fail "node $1 cannot be stopped"; }
-  "$here/cluster.sh" stop "$1"
+  stop_previous "$1"
   BRAID=$new "$here/cluster.sh" start-node "$1"
 }
 read_all() { # COMMAND FILE

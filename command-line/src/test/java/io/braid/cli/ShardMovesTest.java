@@ -105,7 +105,7 @@ class ShardMovesTest {
                 "default.replication.factor",
                 "2",
                 "replica.catch.up.bytes.per.second",
-                "1048576");
+                "65536"); // so that the move lasts until the rate is raised
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 2);
@@ -118,11 +118,7 @@ class ShardMovesTest {
                 int leaves = before.stream().filter(id -> id != 1).findFirst().orElseThrow();
                 long startedNs = System.nanoTime();
                 done("shards", "move", "0", "--from", "" + leaves, "--onto", "" + target);
-                PartitionReassignment moving = cluster.admin()
-                        .listPartitionReassignments()
-                        .reassignments()
-                        .get()
-                        .get(new TopicPartition(TOPIC, 0));
+                PartitionReassignment moving = awaitMove();
                 assertThat(moving.addingReplicas()).containsExactly(target);
                 assertThat(moving.removingReplicas()).containsExactly(leaves);
                 assertThat(done("shards", "list", "--moving")).contains("adding=" + target, "copied-percent=");
@@ -135,6 +131,7 @@ class ShardMovesTest {
                     assertThat(replicas()).contains(leaves, target);
                     cluster.start(target);
                 }
+                done("shards", "throttle", "--rate", "1048576");
                 cluster.await(
                         TOPIC, p -> p.isr().size() == 2 && !ids(p.replicas()).contains(leaves));
                 assertThat(System.nanoTime() - startedNs)
@@ -234,6 +231,21 @@ class ShardMovesTest {
                             () -> cluster.admin().unregisterBroker(1).all().get())
                     .hasCauseInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("broker 1 is running");
+        }
+    }
+
+    /** The broker that is asked may learn of a move later than the one that began it. */
+    private PartitionReassignment awaitMove() throws Exception {
+        while (true) {
+            PartitionReassignment move = cluster.admin()
+                    .listPartitionReassignments()
+                    .reassignments()
+                    .get()
+                    .get(new TopicPartition(TOPIC, 0));
+            if (move != null) {
+                return move;
+            }
+            Thread.sleep(10);
         }
     }
 

@@ -58,6 +58,16 @@ final class LinkProxy implements AutoCloseable {
         thread("accept-" + node + "-" + lane, this::accept);
     }
 
+    /** Where it listens. */
+    int port() {
+        return listener.getLocalPort();
+    }
+
+    /** How many connections have an end that has left without the other one's knowing. */
+    long halfOpen() {
+        return pairs.stream().filter(pair -> pair.oneLeft().get()).count();
+    }
+
     /** Closes all connections with a node, in both directions of opening them at once. */
     void drop(int from) {
         pairs.stream().filter(pair -> pair.from() == from).forEach(Pair::close);

@@ -34,18 +34,14 @@ class LinkProxyTest {
     void connect() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         listener = new ServerSocket(0, 10, loopback);
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
-            port = free.getLocalPort();
-        }
         proxy = new LinkProxy(
                 links,
                 Links.Lane.BROKER,
                 2,
-                new InetSocketAddress(loopback, port),
+                new InetSocketAddress(loopback, 0),
                 new InetSocketAddress(loopback, listener.getLocalPort()),
                 (local, remote) -> 1);
-        one = new Socket(loopback, port);
+        one = new Socket(loopback, proxy.port());
         two = listener.accept();
     }
 
@@ -118,10 +114,13 @@ class LinkProxyTest {
     }
 
     @Test
-    void endBehindASilenceIsLearntByTheNextBytesThatArrive() throws IOException {
+    void endBehindASilenceIsLearntByTheNextBytesThatArrive() throws Exception {
         links.silence(1, 2);
         links.silence(2, 1);
         two.close();
+        while (proxy.halfOpen() == 0) {
+            Thread.sleep(1);
+        }
         assertThat(silent(one)).isTrue();
 
         links.mendAll();
