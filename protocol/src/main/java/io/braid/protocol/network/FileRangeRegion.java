@@ -1,9 +1,12 @@
 package io.braid.protocol.network;
 
 import io.braid.protocol.records.FetchedRecords.FileRange;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.FileRegion;
 import io.netty.util.AbstractReferenceCounted;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.WritableByteChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +63,28 @@ final class FileRangeRegion extends AbstractReferenceCounted implements FileRegi
             checkFileSize(from + left);
         }
         return sent;
+    }
+
+    /** The next bytes in a buffer, for a channel that has to encrypt them; they count as transferred. */
+    ByteBuf read(ByteBufAllocator allocator, int maxBytes) throws IOException {
+        int length = (int) Math.min(maxBytes, range.length() - transferred);
+        ByteBuf bytes = allocator.directBuffer(length, length);
+        try {
+            while (bytes.isWritable()) {
+                long from = range.position() + transferred;
+                int read = bytes.writeBytes(range.source().channel(), from, bytes.writableBytes());
+                if (read <= 0) {
+                    checkFileSize(range.position() + range.length());
+                    throw new IOException("a file ends within a range to send, at " + from);
+                }
+                transferred += read;
+            }
+            return bytes.retain();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } finally {
+            bytes.release();
+        }
     }
 
     private void checkFileSize(long neededBytes) throws IOException {

@@ -66,7 +66,7 @@ public final class ProtocolClient implements AutoCloseable {
                             tls.setHandshakeTimeoutMillis(
                                     options.handshakeTimeout().toMillis());
                             options.secure(tls.engine());
-                            made.pipeline().addLast(tls);
+                            made.pipeline().addLast(tls, new TlsSender());
                             tls.handshakeFuture().addListener(done -> settle(secured, done));
                         } else {
                             // With TLS it is Netty that chooses: what is read then is not what the frames hold.

@@ -215,7 +215,7 @@ public final class ProtocolServer implements AutoCloseable {
             ServerConnection connection = new ServerConnection(state, from.get(), config, catalog, handler, listener);
             Optional<Supplier<SslContext>> tls = config.security().tls();
             if (tls.isPresent()) {
-                channel.pipeline().addLast(handshakes.handler(channel.eventLoop(), tls.get()));
+                channel.pipeline().addLast(handshakes.handler(channel.eventLoop(), tls.get()), new TlsSender());
             } else {
                 channel.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
             }

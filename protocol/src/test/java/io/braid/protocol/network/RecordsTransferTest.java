@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.protocol.Frames;
 import io.braid.protocol.records.FetchedRecords;
-import io.braid.protocol.records.FileSource;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,31 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Records of answers and requests: they arrive whole, and the files and buffers they lie in are released once. */
 class RecordsTransferTest {
-    /** A file of the test's that counts who holds it. */
-    private static final class CountedFile implements FileSource {
-        private final FileChannel channel;
-        private final AtomicInteger references = new AtomicInteger();
-
-        CountedFile(Path path) throws IOException {
-            channel = FileChannel.open(path, StandardOpenOption.READ);
-        }
-
-        @Override
-        public FileChannel channel() {
-            return channel;
-        }
-
-        @Override
-        public void retain() {
-            references.incrementAndGet();
-        }
-
-        @Override
-        public void release() {
-            references.decrementAndGet();
-        }
-    }
-
     private static FetchResponseData fetched(FetchedRecords... partitions) {
         List<FetchResponseData.PartitionData> answers = new ArrayList<>();
         for (FetchedRecords records : partitions) {
@@ -109,7 +80,7 @@ class RecordsTransferTest {
                 assertThat(((MemoryRecords) partitions.get(3).records()).buffer())
                         .isEqualTo(ByteBuffer.wrap(content, 200, 10));
             }
-            TestServer.await("release", () -> file.references.get() == 0);
+            TestServer.await("release", () -> file.references() == 0);
         }
     }
 
@@ -146,7 +117,7 @@ class RecordsTransferTest {
                 RawClient client = server.connect()) {
             client.send(TestRequests.fetch(1));
             assertThat(client.receive()).isEmpty();
-            TestServer.await("release", () -> file.references.get() == 0);
+            TestServer.await("release", () -> file.references() == 0);
         }
     }
 
@@ -171,7 +142,7 @@ class RecordsTransferTest {
                 TestServer.await("close", () -> server.closed.get() == 1);
                 fourth.reply(fetched(FetchedRecords.of(List.of(range(file, 0, 10)))));
             }
-            TestServer.await("release", () -> file.references.get() == 0);
+            TestServer.await("release", () -> file.references() == 0);
         }
     }
 
