@@ -7,6 +7,7 @@ import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
@@ -61,6 +62,7 @@ public final class FetchHandler implements ApiHandler {
         this.service = new FetchService(
                 shards,
                 metadata,
+                new TopicNames(),
                 new ReplicaSelector(brokerId, rackAware),
                 readers,
                 PooledByteBufAllocator.DEFAULT,

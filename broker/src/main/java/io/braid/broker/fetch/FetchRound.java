@@ -34,6 +34,9 @@ final class FetchRound {
     /** Between looks at a view that find nothing. */
     private static final int PAUSE_MS = 2;
 
+    /** So many the event loop looks at itself, where the threads of their shards are idle. */
+    private static final int FEW_PARTITIONS = 128;
+
     private final FetchService service;
     private final FetchSession session;
     private final EventExecutor eventLoop;
@@ -105,20 +108,25 @@ final class FetchRound {
         }
         AtomicInteger left = new AtomicInteger(byShard.size());
         boolean register = interested;
-        byShard.forEach((shard, partitions) -> service.shards()
-                .look(
-                        shard,
-                        (snapshots, removal) -> {
-                            for (FetchPartition p : partitions) {
-                                p.armSignal();
-                                p.found(snapshot(snapshots, p, register), terms.committed());
-                            }
-                        },
-                        () -> {
-                            if (left.decrementAndGet() == 0) {
-                                eventLoop.execute(this::evaluate);
-                            }
-                        }));
+        boolean few = candidates.size() <= FEW_PARTITIONS && candidates.stream().allMatch(p -> p.view() == null);
+        Runnable onLooked = () -> {
+            if (left.decrementAndGet() == 0) {
+                eventLoop.execute(this::evaluate);
+            }
+        };
+        byShard.forEach((shard, partitions) -> {
+            Shards.ShardLook look = (snapshots, removal) -> {
+                for (FetchPartition p : partitions) {
+                    p.armSignal();
+                    p.found(snapshot(snapshots, p, register), terms.committed());
+                }
+            };
+            if (few) {
+                service.shards().glance(shard, look, onLooked);
+            } else {
+                service.shards().look(shard, look, onLooked);
+            }
+        });
         if (register) {
             byShard.forEach((shard, partitions) -> partitions.forEach(p -> p.interestShard(shard)));
         }
@@ -183,7 +191,7 @@ final class FetchRound {
         }
         return p.view() != null && p.view().reads(topic, terms.committed())
                 ? p.view()
-                : new ViewReader(service.shards(), service::image, topic, terms.committed());
+                : new ViewReader(service.shards(), service::image, service.names(), topic, terms.committed());
     }
 
     // ---- reading

@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
@@ -10,12 +11,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * What fetches of all connections share. Thread-safe.
  *
+ * @param names for readers of views
  * @param readers runs reads that may wait for a disk
  * @param waiting rounds that wait for data, for metrics
  */
 record FetchService(
         Shards shards,
         MetadataSource metadata,
+        TopicNames names,
         ReplicaSelector selector,
         Executor readers,
         ByteBufAllocator allocator,

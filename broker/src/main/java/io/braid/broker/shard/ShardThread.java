@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.slf4j.Logger;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The duty cycle of a set of shards: take messages, let the shards append what they staged, see to timers.
  *
  * <p>Others enter by {@link #submit}; {@link #poll} is the whole cycle and may be driven by hand in a test. An idle thread
- * parks; it does not spin.
+ * parks; it does not spin. While it is parked, another thread may take its place for a moment: {@link #runHere}.
  */
 final class ShardThread implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
@@ -30,6 +31,8 @@ final class ShardThread implements Runnable {
     private final List<ShardHost> dirty = new ArrayList<>();
     private final LongSupplier clockMs;
     private final Thread thread;
+    /** Who holds it owns the shards: the thread, but for the times when it is parked. */
+    private final ReentrantLock ownership = new ReentrantLock();
 
     private volatile boolean parked;
     private volatile boolean running = true;
@@ -61,6 +64,28 @@ final class ShardThread implements Runnable {
      */
     boolean leave(ShardMessage message) {
         return !ended && inbox.offer(message);
+    }
+
+    /**
+     * Runs a task on the calling thread, in the place of this one, if that is idle and has no messages. Waking it and being woken by it costs more
+     * than a short task does. Never waits. Any thread.
+     *
+     * @param task is quick, touches no disk, and leaves nothing for the end of a poll
+     * @return false when the task has not run, and has to be submitted
+     */
+    boolean runHere(Runnable task) {
+        if (!parked || ownership.isHeldByCurrentThread() || !ownership.tryLock()) {
+            return false;
+        }
+        try {
+            if (inbox.size() > 0 || !running) {
+                return false;
+            }
+            run(nowMs -> task.run(), 0);
+            return true;
+        } finally {
+            ownership.unlock();
+        }
     }
 
     /** Has the thread look at its messages. Any thread. */
@@ -106,6 +131,7 @@ final class ShardThread implements Runnable {
 
     @Override
     public void run() {
+        ownership.lock(); // for good, once the thread has ended
         while (running) {
             if (poll(clockMs.getAsLong()) == 0) {
                 park();
@@ -162,12 +188,14 @@ final class ShardThread implements Runnable {
 
     private void park() {
         parked = true;
+        ownership.unlock();
         try {
             if (inbox.isEmpty() && running) {
                 LockSupport.parkNanos(this, TICK_MS * 1_000_000);
             }
         } finally {
             parked = false;
+            ownership.lock();
         }
     }
 }

@@ -305,6 +305,19 @@ public final class Shards implements AutoCloseable {
         }
     }
 
+    /**
+     * As {@link #look}, for a look at a few partitions: if the shard's thread is idle, the caller looks in its place, and {@code onDone} has run
+     * when this returns. Any thread.
+     */
+    public void glance(int shardId, ShardLook look, Runnable onDone) {
+        ShardHost host = open.find(shardId);
+        if (host != null && host.thread().runHere(() -> look.at(host.reads(), host.reads()))) {
+            onDone.run();
+        } else {
+            look(shardId, look, onDone);
+        }
+    }
+
     /** Moves a partition's log start (DeleteRecords, retention); -1 means the high watermark. Any thread. */
     public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartAnswer answer) {
         boolean submitted = open.tell(shardId, (host, nowMs) -> host.deletions()

@@ -4,47 +4,44 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
+import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
-/** The topics that a view shows, in one image of the cluster. Owned by one reader. */
+/** The topics that a view shows of a shard, for one answer. Owned by one reader. */
 final class ShownTopics implements LogOrderReader.Topics {
-    /** So many are worth a look side by side. */
-    private static final int FEW = 4;
-
     private final ClusterImage image;
-    private final String prefix;
+    private final TopicNames.OfShard names;
+    private final byte[] prefix;
 
-    /** That was found last; null if it is not shown. */
-    private TopicImage last;
+    /** Of what is asked about next, from {@link #next} on. */
+    private final FoundNames ahead = new FoundNames();
+    /** Of a topic that was asked about out of turn. */
+    private final FoundNames single = new FoundNames();
 
-    private long lastMsb;
-    private long lastLsb;
-
-    /** What is asked about next was looked up already, from {@link #next} on; null where a topic is not shown. */
-    private final TopicImage[] found = new TopicImage[ExpectedBatches.MOST];
-
-    private final Uuid[] ids = new Uuid[ExpectedBatches.MOST];
     private ExpectedBatches expected;
     private int next;
     private int end;
 
-    ShownTopics(ClusterImage image, TopicImage view) {
+    // The topic that was asked about last.
+    private long lastMsb;
+    private long lastLsb;
+    private FoundNames lastIn;
+    private int lastAt;
+    private boolean lastShown;
+
+    ShownTopics(ClusterImage image, TopicNames.OfShard names, TopicImage view) {
         this.image = image;
-        this.prefix = view.viewOf();
+        this.names = names;
+        this.prefix = view.viewOf().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
     public void expect(ExpectedBatches batches) {
         expected = batches;
         next = 0;
-        end = batches.count() < FEW ? 0 : batches.count();
-        for (int i = 0; i < end; i++) {
-            ids[i] = new Uuid(batches.topicIdMsb(i), batches.topicIdLsb(i));
-        }
-        image.topics(ids, end, found);
-        for (int i = 0; i < end; i++) {
-            found[i] = shown(found[i]);
-        }
+        end = batches.count();
+        lastIn = null;
+        names.find(batches, ahead);
     }
 
     /** What will be asked about next. */
@@ -52,32 +49,33 @@ final class ShownTopics implements LogOrderReader.Topics {
         return expected;
     }
 
-    private TopicImage shown(TopicImage topic) {
-        return topic != null && topic.name().startsWith(prefix) ? topic : null;
-    }
-
     @Override
     public boolean contains(long idMsb, long idLsb) {
-        return find(idMsb, idLsb) != null;
-    }
-
-    /** A topic that is shown; null if there is none of that id. */
-    TopicImage find(long idMsb, long idLsb) {
-        if (idMsb != lastMsb || idLsb != lastLsb) {
-            last = lookUp(idMsb, idLsb);
+        if (lastIn == null || idMsb != lastMsb || idLsb != lastLsb) {
+            lookUp(idMsb, idLsb);
             lastMsb = idMsb;
             lastLsb = idLsb;
+            lastShown = lastIn.beginsWith(lastAt, prefix);
         }
-        return last;
+        return lastShown;
     }
 
-    private TopicImage lookUp(long idMsb, long idLsb) {
+    /** Has the headers name a partition of the topic that {@link #contains} has found last. */
+    void tell(SourceHeaders headers, int partition) {
+        lastIn.tell(lastAt, headers, partition);
+    }
+
+    private void lookUp(long idMsb, long idLsb) {
         while (next < end) {
             int i = next++;
-            if (ids[i].getMostSignificantBits() == idMsb && ids[i].getLeastSignificantBits() == idLsb) {
-                return found[i];
+            if (expected.topicIdMsb(i) == idMsb && expected.topicIdLsb(i) == idLsb) {
+                lastIn = ahead;
+                lastAt = i;
+                return;
             }
         }
-        return shown(image.topic(new Uuid(idMsb, idLsb)).orElse(null));
+        single.set(0, image.topic(new Uuid(idMsb, idLsb)).map(TopicImage::name).orElse(""));
+        lastIn = single;
+        lastAt = 0;
     }
 }

@@ -1,6 +1,9 @@
 package io.braid.broker.view;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * The headers that a view adds to a record, behind its own: where it comes from, in text. As bytes of a record: all but the value of the last one, which
@@ -19,7 +22,13 @@ final class SourceHeaders {
     private static final byte[] PARTITION_KEY = key(PARTITION);
     private static final byte[] OFFSET_KEY = key(OFFSET);
 
-    private byte[] bytes = new byte[MAX_NAME + 64];
+    /** What follows the name of the topic, for the partitions that most topics have. */
+    private static final byte[][] BEHIND_TOPIC =
+            IntStream.range(0, 128).mapToObj(SourceHeaders::behindTopic).toArray(byte[][]::new);
+
+    /** Begins with the key of the first header. */
+    private final byte[] bytes = Arrays.copyOf(TOPIC_KEY, MAX_NAME + 64);
+
     private int size;
 
     private static byte[] key(String name) {
@@ -29,40 +38,22 @@ final class SourceHeaders {
         return key;
     }
 
-    /** From now on records get none. */
-    void none() {
-        size = 0;
+    private static byte[] behindTopic(int partition) {
+        byte[] number = key(Integer.toString(partition));
+        return ByteBuffer.allocate(PARTITION_KEY.length + number.length + OFFSET_KEY.length)
+                .put(PARTITION_KEY)
+                .put(number)
+                .put(OFFSET_KEY)
+                .array();
     }
 
-    /** From now on they come from a partition. */
-    void of(String topic, int partition) {
-        size = 0;
-        if (bytes.length < topic.length() + 64) {
-            bytes = new byte[topic.length() + 64];
-        }
-        add(TOPIC_KEY);
-        addText(topic);
-        add(PARTITION_KEY);
-        if (partition < 10) {
-            bytes[size++] = 1 << 1;
-            bytes[size++] = (byte) ('0' + partition);
-        } else {
-            addText(Integer.toString(partition));
-        }
-        add(OFFSET_KEY);
-    }
-
-    private void add(byte[] key) {
-        System.arraycopy(key, 0, bytes, size, key.length);
-        size += key.length;
-    }
-
-    /** Names of topics and numbers are ASCII. */
-    @SuppressWarnings("deprecation") // the one way to copy a string's bytes without another array
-    private void addText(String ascii) {
-        size = RecordNumbers.write(ascii.length(), bytes, size);
-        ascii.getBytes(0, ascii.length(), bytes, size);
-        size += ascii.length();
+    /** From now on records come from a partition of the topic whose name lies in an array. Until then they get no headers. */
+    void of(byte[] topic, int from, int length, int partition) {
+        int at = RecordNumbers.write(length, bytes, TOPIC_KEY.length);
+        System.arraycopy(topic, from, bytes, at, length);
+        byte[] rest = partition < BEHIND_TOPIC.length ? BEHIND_TOPIC[partition] : behindTopic(partition);
+        System.arraycopy(rest, 0, bytes, at + length, rest.length);
+        size = at + length + rest.length;
     }
 
     /** How many they are. */

@@ -29,7 +29,7 @@ final class TimestampSearch implements LogOrderReader.Sink, RawRecords.Sink {
     }
 
     void run(ViewReader reader, WholeLog whole, long endOffset) throws IOException {
-        ShownTopics topics = reader.topics();
+        ShownTopics topics = reader.topics(whole);
         starts = whole.starts();
         long offset = wantedMs == GREATEST
                 ? whole.startOffset()

@@ -1,12 +1,12 @@
 package io.braid.broker.view;
 
 import io.braid.broker.shard.replica.LogStarts;
-import io.braid.image.TopicImage;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.Uuid;
 
 /** Takes the batches that a view shows, in the order of the log, into one answer. Used by one thread. */
 final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
@@ -73,8 +73,7 @@ final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
     public boolean take(OrderedBatch next) throws IOException {
         ByteBuffer stored = next.bytes();
         int at = next.at();
-        TopicImage topic = topics.find(next.topicIdMsb(), next.topicIdLsb());
-        if (BatchHeader.isControl(stored, at) || topic == null) {
+        if (BatchHeader.isControl(stored, at) || !topics.contains(next.topicIdMsb(), next.topicIdLsb())) {
             return true;
         }
         logStart = starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition());
@@ -82,7 +81,8 @@ final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
             return true;
         }
         if (transactions != null && BatchHeader.isTransactional(stored, at)) {
-            switch (transactions.of(topic.id(), next.partition(), stored, at, topics.expected())) {
+            Uuid topic = new Uuid(next.topicIdMsb(), next.topicIdLsb());
+            switch (transactions.of(topic, next.partition(), stored, at, topics.expected())) {
                 case OPEN -> {
                     held = true;
                     return stop(next.offset());
@@ -97,7 +97,7 @@ final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
         }
         long behind = next.offset() + BatchHeader.lastOffsetDelta(stored, at) + 1;
         boolean whole = asStored && BatchHeader.baseOffset(stored, at) >= logStart;
-        boolean taken = whole ? packer.addWhole(next.offset(), stored, at, next.sizeBytes()) : takeRecords(next, topic);
+        boolean taken = whole ? packer.addWhole(next.offset(), stored, at, next.sizeBytes()) : takeRecords(next);
         if (!taken) {
             return stop(Math.max(nextOffset, next.offset()));
         }
@@ -111,12 +111,12 @@ final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
         return false;
     }
 
-    private boolean takeRecords(OrderedBatch next, TopicImage topic) throws IOException {
+    private boolean takeRecords(OrderedBatch next) throws IOException {
         ByteBuffer stored = next.bytes();
         int at = next.at();
         firstOffset = next.offset();
         if (!asStored) {
-            headers.of(topic.name(), next.partition());
+            topics.tell(headers, next.partition());
         }
         leaderEpoch = BatchHeader.leaderEpoch(stored, at);
         baseOffset = BatchHeader.baseOffset(stored, at);

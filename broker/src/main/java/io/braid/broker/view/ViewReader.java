@@ -25,6 +25,7 @@ public final class ViewReader {
 
     private final Shards shards;
     private final Supplier<ClusterImage> image;
+    private final TopicNames names;
     private final TopicImage view;
     private final boolean committed;
     private final LogOrderReader log = new LogOrderReader();
@@ -41,11 +42,14 @@ public final class ViewReader {
     /**
      * For one partition of a view.
      *
+     * @param names shared with other readers
      * @param committed whether the client reads committed transactions only
      */
-    public ViewReader(Shards shards, Supplier<ClusterImage> image, TopicImage view, boolean committed) {
+    public ViewReader(
+            Shards shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
         this.shards = shards;
         this.image = image;
+        this.names = names;
         this.view = view;
         this.committed = committed;
     }
@@ -60,7 +64,11 @@ public final class ViewReader {
             int clientLeaderEpoch) {
         return topic.isView()
                 ? snapshots.whole(
-                        topic.id(), clientLeaderEpoch, 0, new ViewReader(shards, image, topic, false)::at, null)
+                        topic.id(),
+                        clientLeaderEpoch,
+                        0,
+                        new ViewReader(shards, image, new TopicNames(0), topic, false)::at,
+                        null)
                 : snapshots.of(topic.id(), partition, clientLeaderEpoch, null);
     }
 
@@ -114,7 +122,7 @@ public final class ViewReader {
         if (passedTo >= endOffset) {
             return FetchedRecords.EMPTY;
         }
-        ShownTopics topics = new ShownTopics(image.get(), view);
+        ShownTopics topics = topics(whole);
         long records = Math.min(endOffset - passedTo, maxBytes / EXPECTED_RECORD_BYTES + 1);
         BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
         boolean done = false;
@@ -156,7 +164,8 @@ public final class ViewReader {
     long stableOffset(WholeLog whole, long committedOffset) throws IOException {
         return whole.decided()
                 ? committedOffset
-                : new ViewTransactions(shards, whole.shardId()).firstHeld(topics(), whole.offsets(), committedOffset);
+                : new ViewTransactions(shards, whole.shardId())
+                        .firstHeld(topics(whole), whole.offsets(), committedOffset);
     }
 
     private boolean isAsStored() {
@@ -167,7 +176,8 @@ public final class ViewReader {
         return log;
     }
 
-    ShownTopics topics() {
-        return new ShownTopics(image.get(), view);
+    ShownTopics topics(WholeLog whole) {
+        ClusterImage now = image.get();
+        return new ShownTopics(now, names.of(whole.shardId(), now), view);
     }
 }

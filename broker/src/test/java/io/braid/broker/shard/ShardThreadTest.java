@@ -2,13 +2,18 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** What is not to get lost gets to a shard's thread whose inbox is full, whoever it comes from. */
+/** What is not to get lost gets to a shard's thread whose inbox is full, whoever it comes from; and who may take its place. */
 class ShardThreadTest {
     private final ShardThread thread = new ShardThread("test", System::currentTimeMillis);
     private final AtomicInteger ran = new AtomicInteger();
@@ -56,5 +61,41 @@ class ShardThreadTest {
 
         assertThat(ran).hasValue(taken);
         assertThat(thread.submit(nowMs -> ran.incrementAndGet())).isFalse();
+    }
+
+    @Test
+    @Timeout(60)
+    void whatRunsInItsPlaceComesBehindWhatWasSubmittedAndNeverBesideIt() {
+        List<Integer> order = new ArrayList<>(); // not thread-safe, as the state of shards
+        thread.start();
+        int count = 0;
+        try {
+            for (int here = 0; here < 2_000; here++) {
+                int submitted = count++;
+                thread.submit(nowMs -> order.add(submitted));
+                int next = count++;
+                while (!thread.runHere(() -> order.add(next))) {
+                    LockSupport.parkNanos(10_000);
+                }
+            }
+        } finally {
+            thread.stop();
+        }
+
+        assertThat(order).isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+
+    @Test
+    @Timeout(60)
+    void nothingRunsInItsPlaceBeforeItStartsWithinSuchATaskOrAfterItsEnd() {
+        assertThat(thread.runHere(ran::incrementAndGet)).isFalse();
+        thread.start();
+        while (!thread.runHere(() -> thread.runHere(ran::incrementAndGet))) {
+            LockSupport.parkNanos(10_000);
+        }
+        thread.stop();
+
+        assertThat(thread.runHere(ran::incrementAndGet)).isFalse();
+        assertThat(ran).hasValue(0);
     }
 }

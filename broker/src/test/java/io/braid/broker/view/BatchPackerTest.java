@@ -30,7 +30,7 @@ class BatchPackerTest {
     private static final SourceHeaders HEADERS = new SourceHeaders();
 
     static {
-        HEADERS.of("devices.7", 3);
+        HEADERS.of("my.devices.7".getBytes(StandardCharsets.US_ASCII), 3, 9, 3);
     }
 
     private static SimpleRecord record(int i) {

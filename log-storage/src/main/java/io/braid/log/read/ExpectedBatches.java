@@ -18,7 +18,8 @@ public final class ExpectedBatches {
         return count == MOST;
     }
 
-    void add(long idMsb, long idLsb, int partition) {
+    /** Adds the next one, for which there must be room. */
+    public void add(long idMsb, long idLsb, int partition) {
         idMsbs[count] = idMsb;
         idLsbs[count] = idLsb;
         partitions[count] = partition;

@@ -60,7 +60,7 @@ public class ViewBenchmark {
         }
         TopicImage view = new TopicImage(
                 Uuid.randomUuid(), "all", 1, false, placement, Configs.of(Map.of(TopicImage.VIEW_OF, "devices.")));
-        reader = new ViewReader(null, () -> image, view, false);
+        reader = new ViewReader(null, () -> image, new TopicNames(), view, false);
         whole = new WholeLog(
                 0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO);
     }

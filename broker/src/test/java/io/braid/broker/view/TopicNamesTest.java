@@ -1,0 +1,113 @@
+package io.braid.broker.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
+import io.braid.log.read.ExpectedBatches;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What is remembered of names says the same as the image. All topics are in shard 0. */
+class TopicNamesTest {
+    private static final Placements PLACEMENT = Placements.of(new Placement(0, 0, 0, 1, 1));
+
+    private ClusterImage image = ClusterImage.EMPTY;
+
+    private void apply(MetadataRecord record) {
+        image = image.apply(image.version() + 1, List.of(record));
+    }
+
+    private void create(Uuid id, String name) {
+        apply(new MetadataRecord.TopicCreated(new TopicImage(id, name, 1, false, PLACEMENT, Configs.EMPTY)));
+    }
+
+    /** The names as records get them; "" where there is no topic. */
+    private static List<String> find(TopicNames.OfShard names, List<Uuid> ids) {
+        ExpectedBatches batches = new ExpectedBatches();
+        ids.forEach(id -> batches.add(id.getMostSignificantBits(), id.getLeastSignificantBits(), 0));
+        FoundNames found = new FoundNames();
+        names.find(batches, found);
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < ids.size(); i++) {
+            SourceHeaders headers = new SourceHeaders();
+            found.tell(i, headers, 0);
+            VarintReader header = new VarintReader(headers.bytes(), 0);
+            header.skipBytes();
+            int length = header.readInt();
+            all.add(new String(headers.bytes(), header.position(), length, StandardCharsets.US_ASCII));
+            assertThat(found.beginsWith(i, new byte[0])).isEqualTo(length > 0);
+        }
+        return all;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 20_000, Long.MAX_VALUE})
+    void namesAreThoseOfTheImageWhileTopicsComeAndGo(long maxBytes) {
+        TopicNames names = new TopicNames(maxBytes);
+        Random random = new Random(maxBytes);
+        List<Uuid> ids = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            ids.add(new Uuid(random.nextInt(3), i + 2));
+        }
+        for (int i = 0; i < ids.size(); i++) {
+            create(ids.get(i), i + "." + "x".repeat(random.nextInt(245)));
+            Uuid victim = ids.get(random.nextInt(i + 1));
+            if (random.nextInt(1_000) < i % 1_000 && image.topic(victim).isPresent()) {
+                apply(new MetadataRecord.TopicDeleted(victim));
+            }
+            List<Uuid> asked = random.ints(ExpectedBatches.MOST, 0, Math.min(ids.size(), i + 10))
+                    .mapToObj(ids::get)
+                    .toList();
+
+            assertThat(find(names.of(0, image), asked))
+                    .isEqualTo(asked.stream()
+                            .map(id -> image.topic(id).map(TopicImage::name).orElse(""))
+                            .toList());
+            assertThat(names.of(0, image).heapBytes() / 3).isLessThan(Math.max(1_000, maxBytes));
+        }
+    }
+
+    @Test
+    void aReaderWithAnOlderImageDoesNotBringADeletedTopicBack() {
+        TopicNames names = new TopicNames();
+        Uuid id = new Uuid(1, 2);
+        create(id, "orders.1");
+        ClusterImage older = image;
+        TopicNames.OfShard slow = names.of(0, older);
+        apply(new MetadataRecord.TopicDeleted(id));
+        names.of(0, image);
+
+        find(slow, List.of(id));
+        find(names.of(0, older), List.of(id));
+
+        assertThat(find(names.of(0, image), List.of(id))).containsExactly("");
+    }
+
+    @Test
+    void theMemoryOfDeletedTopicsComesBack() {
+        TopicNames names = new TopicNames();
+        long empty = names.of(0, image).heapBytes();
+        for (int i = 0; i < 1_000; i++) {
+            create(new Uuid(1, i), "orders." + i);
+            find(names.of(0, image), List.of(new Uuid(1, i)));
+        }
+        assertThat(names.of(0, image).heapBytes()).isBetween(25_000L, 60_000L);
+
+        for (int i = 0; i < 1_000; i++) {
+            apply(new MetadataRecord.TopicDeleted(new Uuid(1, i)));
+        }
+
+        assertThat(names.of(0, image).heapBytes()).isEqualTo(empty);
+    }
+}
