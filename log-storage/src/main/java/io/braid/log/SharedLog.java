@@ -294,7 +294,12 @@ public final class SharedLog implements AutoCloseable {
     public RetentionScan retentionScan() {
         int active = tail.active() == null ? -1 : tail.active().ordinal();
         return new PartitionRetention(
-                tables.partitions.snapshot(), views.index(), oldest, active, ms -> tail.capRoll(active, ms));
+                tables.partitions.snapshot(),
+                views.index(),
+                segments.list().all(),
+                oldest,
+                active,
+                ms -> tail.capRoll(active, ms));
     }
 
     /**

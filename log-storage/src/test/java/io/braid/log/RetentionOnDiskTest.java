@@ -216,13 +216,7 @@ class RetentionOnDiskTest {
             OldestRecords oldest = new OldestRecords();
             assertThat(scan(log, log.log.index(), oldest).run(policy, log.nowMs))
                     .isEmpty();
-            IndexSnapshot nowhere = log.log
-                    .index()
-                    .over(
-                            segment -> {
-                                throw new IOException("looked up");
-                            },
-                            Integer.MAX_VALUE);
+            IndexSnapshot nowhere = nowhere(log);
             assertThat(scan(log, nowhere, oldest).run(policy, log.nowMs + HOUR_MS))
                     .isEmpty();
             assertThatThrownBy(() -> scan(log, nowhere, oldest).run(policy, log.nowMs + HOUR_MS + 1))
@@ -232,8 +226,41 @@ class RetentionOnDiskTest {
         }
     }
 
+    @Test
+    void afterAStartOnlyPartitionsWithOldRecordsAreLookedUp() throws IOException {
+        RetentionPolicy policy = new Policy(Map.of(1L, HOUR_MS, 2L, HOUR_MS), Map.of());
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            long startMs = 1000 * HOUR_MS;
+            log.nowMs = startMs;
+            append(log, 1, startMs);
+            append(log, 1, startMs + HOUR_MS);
+            log.reopen();
+            append(log, 1, startMs + HOUR_MS);
+            append(log, 2, startMs + HOUR_MS);
+            log.reopen();
+            log.maintain();
+
+            assertThat(scan(log, nowhere(log), new OldestRecords()).run(policy, startMs + HOUR_MS))
+                    .isEmpty();
+            assertThat(log.log.retentionScan().run(policy, startMs + HOUR_MS + 1))
+                    .containsExactly(new LogStartAdvance(1, 1, 0, 1));
+        }
+    }
+
+    /** An index in which every lookup fails. */
+    private static IndexSnapshot nowhere(LogFixture log) {
+        return log.log
+                .index()
+                .over(
+                        segment -> {
+                            throw new IOException("looked up");
+                        },
+                        Integer.MAX_VALUE);
+    }
+
     private static PartitionRetention scan(LogFixture log, IndexSnapshot index, OldestRecords oldest) {
-        return new PartitionRetention(log.log.partitions().snapshot(), index, oldest, -1, smallestMs -> {});
+        return new PartitionRetention(
+                log.log.partitions().snapshot(), index, log.log.segments().all(), oldest, -1, smallestMs -> {});
     }
 
     @Test

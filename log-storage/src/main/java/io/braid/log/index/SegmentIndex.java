@@ -196,7 +196,8 @@ public final class SegmentIndex implements AutoCloseable {
         return batch(new RowCursor(), row);
     }
 
-    BatchLocation batch(RowCursor cursor, int row) throws IOException {
+    /** The same with a cursor that serves for many. */
+    public BatchLocation batch(RowCursor cursor, int row) throws IOException {
         cursor.seek(file, batches, row);
         return new BatchLocation(
                 info.firstSegment(),

@@ -1,7 +1,12 @@
 package io.braid.log.retention;
 
+import io.braid.log.index.SegmentIndex;
+import io.braid.log.rows.RowCursor;
+import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionTableSnapshot;
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * How old the oldest records of a log's partitions are, as far as scans have found out. As long as they are young enough, their
@@ -11,8 +16,48 @@ import java.util.Arrays;
 public final class OldestRecords {
     private static final long MAX_SECONDS = (1L << 32) - 1;
 
+    /** Of indexes, for each partition: beyond so many it is cheaper to look up what is left. */
+    private static final int SURVEYED_ENTRIES = 16;
+
     /** The time in seconds, rounded down, and below it the hash of whose it is; 0 where nothing is known. */
     private long[] rows = new long[0];
+
+    private boolean surveyed;
+
+    /**
+     * Learns what it can by reading the indexes of sealed segments from front to back, the first time that it is called. That takes a twentieth
+     * of looking each partition up.
+     *
+     * @param segments oldest first
+     */
+    void survey(PartitionTableSnapshot partitions, List<Segment> segments) {
+        if (surveyed) {
+            return;
+        }
+        surveyed = true;
+        long entriesLeft = (long) SURVEYED_ENTRIES * partitions.size();
+        for (Segment segment : segments) {
+            try {
+                if (entriesLeft > 0 && segment.isSealed()) {
+                    entriesLeft -= segment.index().partitions();
+                    survey(partitions, segment.index());
+                }
+            } catch (IOException e) {
+                // Gone or damaged: its partitions are looked up, which tells what is wrong.
+            }
+        }
+    }
+
+    private void survey(PartitionTableSnapshot partitions, SegmentIndex index) throws IOException {
+        RowCursor batches = new RowCursor();
+        index.forEach(entry -> {
+            int row = partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+            if (row >= 0 && partitions.logStartOffset(row) == entry.firstOffset()) {
+                found(partitions, row, index.batch(batches, entry.firstRow()).maxTimestamp());
+            }
+            return true;
+        });
+    }
 
     /** The greatest timestamp of the batch at a partition's log start, in ms and rounded down to a second; 0 when it is not known. */
     long timestampMs(PartitionTableSnapshot partitions, int row) {

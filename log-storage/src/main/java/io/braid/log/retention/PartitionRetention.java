@@ -4,6 +4,7 @@ import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.PartitionIndex;
+import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ public final class PartitionRetention implements RetentionScan {
 
     private final PartitionTableSnapshot partitions;
     private final IndexSnapshot index;
+    private final List<Segment> segments;
     private final OldestRecords oldest;
     private final int activeSegment;
     private final LongConsumer onSmallest;
@@ -32,6 +34,7 @@ public final class PartitionRetention implements RetentionScan {
     /**
      * For one scan.
      *
+     * @param segments of the same moment, oldest first
      * @param oldest of the same log, from one scan to the next
      * @param activeSegment ordinal of the segment that is written to, -1 when there is none
      * @param onSmallest told of the smallest retention.ms of what is in it
@@ -39,11 +42,13 @@ public final class PartitionRetention implements RetentionScan {
     public PartitionRetention(
             PartitionTableSnapshot partitions,
             IndexSnapshot index,
+            List<Segment> segments,
             OldestRecords oldest,
             int activeSegment,
             LongConsumer onSmallest) {
         this.partitions = partitions;
         this.index = index;
+        this.segments = segments;
         this.oldest = oldest;
         this.activeSegment = activeSegment;
         this.onSmallest = onSmallest;
@@ -145,6 +150,7 @@ public final class PartitionRetention implements RetentionScan {
     /** The first batch that is young enough, or the end when there is none. */
     private long afterExpired(int row, long cutoffMs) throws IOException {
         long start = partitions.logStartOffset(row);
+        oldest.survey(partitions, segments);
         if (oldest.timestampMs(partitions, row) >= Math.max(1, cutoffMs)) {
             return start;
         }
