@@ -19,6 +19,10 @@ public final class ConfiguredTopicRules implements TopicRules {
     private final TopicSettingsCache settings;
     private final BiFunction<ClusterImage, String, Optional<String>> refusals;
     private final Map<TopicSettings, Settings> derived = new ConcurrentHashMap<>();
+    /** Most requests are for topics with the same settings, which take long to hash. */
+    private volatile Derived last;
+
+    private record Derived(TopicSettings from, Settings settings) {}
 
     /** @param refusals why nothing may be written to a topic of this name now */
     public ConfiguredTopicRules(
@@ -33,8 +37,18 @@ public final class ConfiguredTopicRules implements TopicRules {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // equal ones are found by the look-up
     public Settings of(ClusterImage image, TopicImage topic) {
         TopicSettings s = settings.of(image, topic);
+        Derived last = this.last;
+        if (last == null || last.from() != s) {
+            last = new Derived(s, lookUp(s));
+            this.last = last;
+        }
+        return last.settings();
+    }
+
+    private Settings lookUp(TopicSettings s) {
         Settings known = derived.get(s);
         if (known == null) {
             if (derived.size() >= MAX_ENTRIES) {
