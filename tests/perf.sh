@@ -64,6 +64,10 @@ for client in kafka braid; do
   check "end-to-end $client" 'x["good"] and x["records"] > 0 and x["latencyFrom"] == "due" and 0 < x["p50Ms"] <= x["p9999Ms"]' \
     end-to-end "${on[@]}" "${load[@]}" --rate 200 --client $client
 done
+check "end-to-end by three consumers" 'x["good"] and x["consumers"] == 3 and x["latencies"] == 3 * x["records"]' \
+  end-to-end "${on[@]}" "${load[@]}" --rate 200 --consumers 3
+check "catch-up" 'x["good"] and x["mbPerS"] > 0 and x["diskMb"] >= 0 and x["besideP99Ms"] > 0 and x["failed"] == 0' \
+  catch-up "${on[@]}" "${load[@]}" --rate 200 --gb 0.01 --data "$work/data"
 check "tenants" 'x["aloneP99Ms"] > 0 and x["besideP99Ms"] > 0 and x["boundedMbPerS"] > 0 and x["failed"] == 0' \
   tenants "${on[@]}" "${load[@]}" --rate 200 --quota 100000
 check "connections" 'x["aloneP99Ms"] > 0 and x["besideP99Ms"] > 0 and x["connections"] == 50 and x["openedSeconds"] > 0 and x["failed"] == 0' \

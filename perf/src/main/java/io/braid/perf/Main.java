@@ -13,6 +13,8 @@ import io.braid.perf.load.OpenConnectionsCommand;
 import io.braid.perf.load.ProduceLoadCommand;
 import io.braid.perf.load.SoakCommand;
 import io.braid.perf.load.SpreadCommand;
+import io.braid.perf.load.CatchUpCommand;
+import io.braid.perf.load.ReadBacklogCommand;
 import io.braid.perf.load.TenantsCommand;
 import io.braid.perf.profile.ProfileCommand;
 import io.braid.perf.report.ReportCommand;
@@ -43,6 +45,8 @@ import picocli.CommandLine.Spec;
             ConnectionsCommand.class,
             OpenConnectionsCommand.class,
             TenantsCommand.class,
+            CatchUpCommand.class,
+            ReadBacklogCommand.class,
             FloodCommand.class,
             ChaosCommand.class,
             FillCommand.class,

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,8 +103,9 @@ final class Comparer {
                 tool.run(naming(nodes, broker, access, warmUp));
             }
             for (Workload workload : open) {
-                failed +=
-                        one(workload, broker, round, nodes.pids(), naming(nodes, broker, access, workload.arguments()));
+                List<String> arguments = naming(nodes, broker, access, workload.arguments());
+                Collections.replaceAll(arguments, Workloads.DATA, directory.toString());
+                failed += one(workload, broker, round, nodes.pids(), arguments);
             }
         } finally {
             Runtime.getRuntime().removeShutdownHook(hook);

@@ -15,6 +15,9 @@ final class Workloads {
      */
     private static final Map<String, String> KIND_TO_KAFKA = Map.of("log.index.size.max.bytes", "65536");
 
+    /** Among the arguments of a workload, stands for the directory that has the files of its nodes. */
+    static final String DATA = "DIR";
+
     private static final int SPREAD_TOPIC = 1_000;
 
     /** For a step of Apache Kafka's series, whose last one does not end where a node may open few files. */
@@ -69,6 +72,16 @@ final class Workloads {
         all.add(consume(BRAIDS_CLIENT));
         all.add(endToEnd(KAFKA_CLIENTS));
         all.add(endToEnd(BRAIDS_CLIENT));
+        all.add(Workload.both(
+                "hot-partition",
+                "20 consumers follow one partition, 1 KB records, " + number(extent.rate() / 100) + "/s",
+                extent.rounds(),
+                concat("end-to-end --partitions 1 --consumers 20 --rate " + extent.rate() / 100, times())));
+        all.add(Workload.both(
+                "catch-up",
+                "a consumer reads from the disk, beside a client that writes 1 MB/s",
+                extent.rounds(),
+                concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
         all.add(messaging(100));
         all.add(messaging(1_000));
         all.add(Workload.both(

@@ -65,27 +65,12 @@ public final class ConsumeLoadCommand extends LoadCommand {
     @Override
     boolean measure(LoadSession session, LoadTopics topics, int rep) throws IOException {
         long records = (long) (gb * GB / load().size());
-        fill(topics, records);
+        Backlog.fill(options.settings(load()), topics, load().size(), records, sent -> progress(topics, "fill", sent));
         boolean good = load().warmUpSeconds() == 0 || read(session, topics, 0, records);
         for (int time = 1; time <= load().reps(); time++) {
             good &= read(session, topics, time, records);
         }
         return good;
-    }
-
-    private void fill(LoadTopics topics, long records) {
-        SendFailures failures = new SendFailures();
-        try (LoadProducer producer = ClientKind.KAFKA.producer(options.settings(load()))) {
-            Feed feed = Feed.even(producer, topics, load().size(), failures);
-            feed.learnTopics();
-            progress(topics, "fill", feed::sent).during(() -> {
-                feed.send(records);
-                producer.flush();
-            });
-        }
-        if (failures.count() > 0) {
-            throw new KafkaException("the topic could not be filled: " + failures.count() + " records failed");
-        }
     }
 
     private boolean read(LoadSession session, LoadTopics topics, int rep, long records) throws IOException {

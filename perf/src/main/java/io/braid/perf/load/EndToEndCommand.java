@@ -11,7 +11,9 @@ import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf end-to-end}: from when a record was due to when a consumer of the same process has it. */
 @Command(
@@ -37,6 +40,8 @@ import picocli.CommandLine.Option;
 public final class EndToEndCommand extends LoadCommand {
     private static final int DEFAULT_RATE = 1_000;
     private static final int READY_SECONDS = 60;
+    /** Each has a thread. */
+    private static final int MAX_CONSUMERS = 1_000;
 
     @Mixin
     private ProducerOptions options;
@@ -47,10 +52,20 @@ public final class EndToEndCommand extends LoadCommand {
             description = "A setting of the consumer of kafka-clients; can be given several times.")
     private Map<String, String> consumerSettings = new LinkedHashMap<>();
 
+    @Option(
+            names = "--consumers",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Each of which reads all records (default: ${DEFAULT-VALUE}); their times count together.")
+    private int consumers;
+
     @Override
     void validate(CommandSpec command) {
         load().rateOtherwise(DEFAULT_RATE);
         options.validate(command);
+        if (consumers < 1 || consumers > MAX_CONSUMERS) {
+            throw new ParameterException(command.commandLine(), "--consumers is 1 to " + MAX_CONSUMERS);
+        }
     }
 
     @Override
@@ -61,10 +76,13 @@ public final class EndToEndCommand extends LoadCommand {
         SendFailures failures = new SendFailures();
         LatencyRecorder toConsumer = new LatencyRecorder();
         Times times = new Times();
-        ReceivedSequences check = new ReceivedSequences();
-        try (LoadProducer producer = producer(options);
-                Reader reader = new Reader(topics, check, warmUp, toConsumer)) {
-            reader.start(warmUp + records);
+        List<Reader> readers = new ArrayList<>();
+        try (LoadProducer producer = producer(options)) {
+            for (int i = 0; i < consumers; i++) {
+                readers.add(new Reader(topics, warmUp, toConsumer));
+                readers.get(i).start(warmUp + records);
+            }
+            Reader reader = readers.get(0);
             Feed feed = Feed.even(producer, topics, load().size(), failures);
             feed.learnTopics();
             FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
@@ -74,11 +92,15 @@ public final class EndToEndCommand extends LoadCommand {
             progress(topics, "measured", reader.reading::received).during(() -> {
                 feed.onSchedule(schedule, warmUp, records, times);
                 producer.flush();
-                reader.join();
+                readers.forEach(Reader::join);
             });
             UsageWindow.Usage usage = window.stop();
-            String problem = check.problem(warmUp + records - failures.count());
-            ResultLine line = line(session, topics, rep);
+            String problem = readers.stream()
+                    .map(one -> one.check.problem(warmUp + records - failures.count()))
+                    .filter(found -> !found.isEmpty())
+                    .findFirst()
+                    .orElse("");
+            ResultLine line = line(session, topics, rep).put("consumers", consumers);
             options.putInto(line, load());
             putThroughput(line, records, usage.seconds());
             failures.putInto(line);
@@ -95,19 +117,22 @@ public final class EndToEndCommand extends LoadCommand {
             putBrokers(line);
             print(line);
             return problem.isEmpty() && failures.count() == 0;
+        } finally {
+            readers.forEach(Reader::close);
         }
     }
 
-    /** The consumer, on a thread of its own. */
+    /** A consumer, on a thread of its own. */
     private final class Reader implements AutoCloseable {
         private final LoadTopics topics;
         private final LoadConsumer consumer;
+        private final ReceivedSequences check = new ReceivedSequences();
         private final Reading reading;
         private final CountDownLatch ready = new CountDownLatch(1);
         private final CompletableFuture<Long> done = new CompletableFuture<>();
         private Thread thread;
 
-        Reader(LoadTopics topics, ReceivedSequences check, long countFrom, LatencyRecorder toConsumer) {
+        Reader(LoadTopics topics, long countFrom, LatencyRecorder toConsumer) {
             this.topics = topics;
             consumer = consumer(consumerSettings);
             reading = new Reading(consumer, check, (topic, partition, offset, value) -> {

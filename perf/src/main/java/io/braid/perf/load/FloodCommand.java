@@ -36,28 +36,15 @@ public final class FloodCommand implements Callable<Integer> {
 
     /** Its options for a load on topics that there are. */
     static List<String> options(LoadOptions load, ProducerOptions producer, LoadTopics topics, String clientId) {
-        List<String> options = new ArrayList<>(List.of(
-                "--client",
-                load.client().text(),
-                "--size",
-                Integer.toString(load.size()),
-                "--topic",
-                topics.prefix(),
-                "--partitions",
-                Integer.toString(topics.partitions()),
-                "--per-topic",
-                Integer.toString(topics.perTopic()),
-                "--client-id",
-                clientId));
+        List<String> options = new ArrayList<>(load.naming(topics));
+        options.addAll(List.of("--client-id", clientId));
         options.addAll(producer.asGiven(load));
         return options;
     }
 
     @Override
     public Integer call() throws IOException {
-        int partitions = load.partitions().get(0);
-        LoadTopics topics =
-                new LoadTopics(load.topic().orElseThrow(), partitions, load.perTopic(partitions), load.replicas());
+        LoadTopics topics = load.named();
         PrintWriter out = spec.commandLine().getOut();
         LoadProducer producer = load.client().producer(options.settings(load).withClientId(clientId));
         Feed.even(producer, topics, load.size(), new SendFailures()).learnTopics();

@@ -176,6 +176,27 @@ public final class LoadOptions {
         return topic;
     }
 
+    /** The options by which another process gets this client and size of records, and topics that there are. */
+    public List<String> naming(LoadTopics topics) {
+        return List.of(
+                "--client",
+                client().text(),
+                "--size",
+                Integer.toString(size()),
+                "--topic",
+                topics.prefix(),
+                "--partitions",
+                Integer.toString(topics.partitions()),
+                "--per-topic",
+                Integer.toString(topics.perTopic()));
+    }
+
+    /** The topics of {@link #naming}, in that other process. */
+    public LoadTopics named() {
+        int all = partitions().get(0);
+        return new LoadTopics(topic().orElseThrow(), all, perTopic(all), replicas());
+    }
+
     public boolean keep() {
         return keep;
     }

@@ -73,6 +73,13 @@ record ReportedMetric(String field, String title, double scale, Better better) {
                             lower("aloneP99Ms", "p99 alone, ms"),
                             lower("besideP99Ms", "p99 beside the other, ms"),
                             higher("boundedMbPerS", "the other, MB/s"))),
+            entry(
+                    "catch-up",
+                    List.of(
+                            MB_PER_S,
+                            CPU_PER_GB,
+                            lower("aloneP99Ms", "p99 of the writer alone, ms"),
+                            lower("besideP99Ms", "p99 of the writer meanwhile, ms"))),
             entry("transactions-steady", List.of(MB_PER_S, CPU_PER_GB)),
             entry(
                     "transactions-ids",

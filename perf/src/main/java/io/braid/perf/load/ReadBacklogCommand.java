@@ -1,0 +1,62 @@
+package io.braid.perf.load;
+
+import io.braid.perf.measure.ConsumerSettings;
+import io.braid.perf.measure.LoadConsumer;
+import io.braid.perf.measure.LoadOptions;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.ReceivedSequences;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The other process of {@code braid perf catch-up}: says that it is ready, reads topics from their beginnings when it reads a line, and then says
+ * {@link #GOOD}, or what was wrong with the records.
+ */
+@Command(name = ReadBacklogCommand.NAME, hidden = true, description = "Reads a backlog for braid perf catch-up.")
+public final class ReadBacklogCommand implements Callable<Integer> {
+    static final String NAME = "read-backlog";
+    static final String GOOD = "good";
+
+    @Mixin
+    private LoadOptions load;
+
+    @Option(names = "--records", required = true)
+    private long records;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** Its options for topics that there are. */
+    static List<String> options(LoadOptions load, LoadTopics topics, long records) {
+        List<String> options = new ArrayList<>(load.naming(topics));
+        options.addAll(List.of("--records", Long.toString(records)));
+        return options;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        LoadTopics topics = load.named();
+        PrintWriter out = spec.commandLine().getOut();
+        try (LoadConsumer consumer = load.client().consumer(ConsumerSettings.of(load.brokers()))) {
+            consumer.endOffsets(topics.all());
+            ClientProcess.ready(out);
+            if (ClientProcess.asked()) {
+                ReceivedSequences check = new ReceivedSequences();
+                consumer.assignFromBeginning(topics.all());
+                new Reading(consumer, check, (topic, partition, offset, value) -> {}).readUntil(records);
+                String problem = check.problem(records);
+                out.println(problem.isEmpty() ? GOOD : problem);
+                out.flush();
+            }
+        }
+        return 0;
+    }
+}
