@@ -11,6 +11,7 @@ import io.braid.log.segment.Segment;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.write.GroupFlusher;
+import io.braid.log.write.SegmentWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -101,7 +102,7 @@ final class LogAppender {
             throw lifecycle.fail(e);
         }
         applier.apply(replicated, document, tail.active(), at, listener);
-        onWritten(replicated.documentBytes(document));
+        onWritten(at, replicated.documentBytes(document));
     }
 
     /** Begins a new segment where the active one has no room for an append. */
@@ -144,12 +145,13 @@ final class LogAppender {
             throw lifecycle.fail(e);
         }
         applier.apply(entries, tail.active(), at);
-        onWritten(entries.bytes());
+        onWritten(at, entries.bytes());
     }
 
-    private void onWritten(long bytes) {
+    private void onWritten(long position, long bytes) {
         Segment active = tail.active();
         long nextLsn = applier.nextLsn();
+        active.file().recent().onWrite(position - SegmentWriter.FRAME_BYTES, System.nanoTime());
         active.endsAt(nextLsn, tail.writer().endPosition());
         views.forget();
         flusher.onAppended(nextLsn, LogPosition.of(active.ordinal(), active.endPosition()), bytes);

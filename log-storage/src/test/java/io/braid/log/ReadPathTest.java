@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.segment.Segment;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -141,5 +143,23 @@ class ReadPathTest {
         if (Files.exists(MAPS)) {
             LogFixture.await(() -> !isMapped(".log (deleted)"));
         }
+    }
+
+    @Test
+    void oldRecordsOfTheSegmentThatIsWrittenToAreNotTakenToBeInMemory() throws IOException {
+        append(100_000);
+        assertThat(log.view(0).hot(0)).isTrue();
+        Segment active = log.log.segments().all().get(log.log.segments().all().size() - 1);
+        for (int minutes = 1; minutes <= 2; minutes++) { // as if that time had gone by with further writes
+            active.file().recent().onWrite(active.endPosition(), System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes));
+        }
+        append(300_000);
+
+        assertThat(active.isSealed()).isFalse();
+        assertThat(log.view(0).hot(0)).isFalse();
+        assertThat(log.view(0).hot(1)).isTrue();
+        FetchedRecords records = read();
+        assertThat(records.sizeInBytes()).isEqualTo(written.size());
+        records.release();
     }
 }

@@ -39,6 +39,18 @@ public class PartitionIndex {
         return new PartitionChain(segments, key, newestSegment, newestRow);
     }
 
+    /** Ordinal of the last segment that has a batch of the partition. */
+    public int newestSegment() {
+        return newestSegment;
+    }
+
+    /** Where the batch with an offset lies in {@link #newestSegment}; -1 if it is not there, or that is not indexed in memory. Never blocks. */
+    public long positionInNewestSegment(long offset) {
+        ActiveIndexView view = segments.inMemory(newestSegment).orElse(null);
+        int row = view == null ? -1 : view.floor(newestRow, offset);
+        return row < 0 ? -1 : view.position(row);
+    }
+
     /**
      * Base offset of the oldest batch in memory, Long.MAX_VALUE when there is none: a cursor from there on, or later,
      * never blocks.

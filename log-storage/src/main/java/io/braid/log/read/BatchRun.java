@@ -38,8 +38,8 @@ public final class BatchRun {
 
     private static final int MAX_BATCHES = 4096;
 
-    /** Checked at a time of what is read from the disk. */
-    private static final int CHECK_BYTES = 1 << 20;
+    /** A whole batch that is larger is not copied onto the heap. */
+    private static final int HEAP_BYTES = 1 << 20;
 
     /** Version of the batch format. */
     private static final byte MAGIC = 2;
@@ -97,6 +97,11 @@ public final class BatchRun {
 
     int segment() {
         return segment;
+    }
+
+    /** Of the first batch. */
+    long position() {
+        return positions[0];
     }
 
     /**
@@ -363,16 +368,14 @@ public final class BatchRun {
 
     /** Reads a batch piece by piece, which checks it and brings it into memory. */
     private void checkOnDisk(SegmentFile file, int i) throws IOException {
-        ByteBuffer some = ByteBuffer.allocateDirect(Math.min(sizes[i], CHECK_BYTES));
-        file.readFully(some, positions[i]);
-        boolean good = isBatch(some.flip(), 0, i) && isStamped(some, 0, i);
+        ByteBuffer some = file.readPiece(positions[i], sizes[i]);
+        boolean good = isBatch(some, 0, i) && isStamped(some, 0, i);
         CRC32C crc = new CRC32C();
         crc.update(some.position(BatchHeader.CRC_COVERED_FROM));
         int stored = BatchHeader.crc(some, 0);
         for (int done = some.limit(); good && done < sizes[i]; done += some.limit()) {
-            some.clear().limit(Math.min(some.capacity(), sizes[i] - done));
-            file.readFully(some, positions[i] + done);
-            crc.update(some.flip());
+            some = file.readPiece(positions[i] + done, sizes[i] - done);
+            crc.update(some);
         }
         onChecked(file, i, good && (int) crc.getValue() == stored, true);
     }
@@ -427,7 +430,7 @@ public final class BatchRun {
     public static ByteBuffer whole(SegmentFile file, BatchLocation at) throws IOException {
         BatchRun run = new BatchRun(at.segment());
         run.add(at.position(), at.sizeBytes(), at.baseOffset(), at.leaderEpoch());
-        if (at.sizeBytes() > CHECK_BYTES && file.mapping().covers(at.position(), at.sizeBytes())) {
+        if (at.sizeBytes() > HEAP_BYTES && file.mapping().covers(at.position(), at.sizeBytes())) {
             run.checkOnDisk(file, 0);
             return file.mapping().range(at.position(), at.sizeBytes());
         }

@@ -164,7 +164,7 @@ public final class EntryReader {
 
     /** The bytes of a run from the place on; a place in the middle of a document gets a frame for the rest of it. */
     private FetchedRecords bytes(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
-        boolean cold = length >= COPY_BELOW_BYTES && segment.isSealed() && !file.resident(position, length);
+        boolean cold = length >= COPY_BELOW_BYTES && segment.mayBeCold(position) && !file.resident(position, length);
         if (length < COPY_BELOW_BYTES || (cold && length <= HOLD_BYTES)) {
             return FetchedRecords.of(List.of(new FetchedRecords.Bytes(buffer(file, length, alloc))));
         }

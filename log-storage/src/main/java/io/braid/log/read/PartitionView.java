@@ -107,10 +107,15 @@ public final class PartitionView implements ReadableRecords {
         return sizeBytes;
     }
 
-    /** Whether an offset is in a segment whose index is in memory and whose data, written lately, almost surely is. */
+    /** Whether an offset is in a segment whose index is in memory, and was written so lately that its data almost surely is. */
     @Override
     public boolean hot(long offset) {
-        return offset >= oldestInMemory || offset >= nextOffset;
+        if (offset >= nextOffset || offset < oldestInMemory) {
+            return offset >= nextOffset;
+        }
+        long position = index.positionInNewestSegment(offset);
+        Segment newest = position < 0 ? null : segments.get(index.newestSegment());
+        return newest != null && !newest.mayBeCold(position);
     }
 
     /**
@@ -143,7 +148,7 @@ public final class PartitionView implements ReadableRecords {
         if (run.isEmpty()) {
             return FetchedRecords.EMPTY;
         }
-        return withFile(run.segment(), (segment, file) -> run.read(file, segment.isSealed(), alloc));
+        return withFile(run.segment(), (segment, file) -> run.read(file, segment.mayBeCold(run.position()), alloc));
     }
 
     /** Whether the whole batches from {@code offset} on, below {@code endOffset}, have more than so many bytes. May block. */

@@ -229,6 +229,11 @@ public final class Segment {
         return inMemory;
     }
 
+    /** Whether what lies from a position on may have to come from the disk. Any thread. */
+    public boolean mayBeCold(long position) {
+        return isSealed() || !file.recent().covers(position, System.nanoTime());
+    }
+
     /** The index file of a sealed segment, opened at first use. Any thread; blocks. */
     public SegmentIndex index() throws IOException {
         SegmentIndex open = index;

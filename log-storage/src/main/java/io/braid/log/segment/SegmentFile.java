@@ -17,9 +17,14 @@ import java.nio.file.StandardOpenOption;
  * released it, so that answers in flight survive its deletion. Thread-safe.
  */
 public final class SegmentFile implements FileSource {
-    private static final int LOAD_BYTES = 1 << 20;
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /** A direct buffer that is let go of keeps its memory until the next collection, of which a node that only sends has few. */
+    private static final ThreadLocal<ByteBuffer> PIECES =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PIECE_BYTES));
 
     private final boolean writable;
+    private final RecentWrites recent = new RecentWrites();
     private volatile Path path;
     private volatile FileChannel channel;
     private volatile FileMapping mapping;
@@ -156,11 +161,21 @@ public final class SegmentFile implements FileSource {
 
     /** Reads a range into the page cache, in small pieces. Blocks. */
     public void load(long position, long length) throws IOException {
-        ByteBuffer some = ByteBuffer.allocateDirect((int) Math.min(length, LOAD_BYTES));
-        for (long at = position; at < position + length; at += some.limit()) {
-            some.clear().limit((int) Math.min(some.capacity(), position + length - at));
-            readFully(some, at);
+        for (long done = 0; done < length; ) {
+            done += readPiece(position + done, length - done).limit();
         }
+    }
+
+    /** Reads the beginning of a range, 256 KiB at most, into a buffer that is good until this thread calls again. Blocks. */
+    public ByteBuffer readPiece(long position, long length) throws IOException {
+        ByteBuffer piece = PIECES.get().clear().limit((int) Math.min(PIECE_BYTES, length));
+        readFully(piece, position);
+        return piece.flip();
+    }
+
+    /** What this process has written lately. */
+    public RecentWrites recent() {
+        return recent;
     }
 
     /** Whether all pages of a range are in memory. One mincore call, never a page fault. The caller holds a reference. */

@@ -48,6 +48,9 @@ public class FetchAnswerBenchmark {
     private TemporaryLog temporary;
     private FetchSession session;
 
+    /** In the first seconds; later the records are old, and the kernel is asked whether it has them. */
+    boolean hot;
+
     @Setup(Level.Iteration)
     public void open() throws IOException, LogDirectoryException {
         temporary = new TemporaryLog();
@@ -87,9 +90,7 @@ public class FetchAnswerBenchmark {
             p.locate(TOPIC, 0, Errors.NONE);
             p.found(look(p.key().partition()), false);
         }
-        if (!FetchReading.allHot(ready)) {
-            throw new IllegalStateException("what was just appended is not in memory");
-        }
+        hot = FetchReading.allHot(ready);
         FetchReading.read(ready, 1, 1 << 20, ByteBufAllocator.DEFAULT, budget);
         encoder.encodeResponse(ByteBufAllocator.DEFAULT, api, VERSION, 5, response(ready));
         for (Object piece : encoder.pieces()) {
