@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Does once what a node and its clients do, in a directory that is deleted afterwards, so that {@code bin/braid} can
@@ -34,6 +35,7 @@ final class RehearseCommand implements Callable<Integer> {
     private static final Pattern KAFKA_ADDRESS = Pattern.compile(" kafka=([^ ,]+)");
     private static final Pattern ADMIN_ADDRESS = Pattern.compile(" admin=([^ ]+):([0-9]+)");
     private static final String TOPIC = "rehearsal";
+    private static final String LOADED_TOPIC = "loaded";
     private static final List<List<String>> COMMANDS = List.of(
             List.of("--help"),
             List.of("version"),
@@ -54,6 +56,9 @@ final class RehearseCommand implements Callable<Integer> {
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"));
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    @Option(names = "--load", paramLabel = "ROUNDS", description = "Also puts the nodes under load, 14 MB a round.")
+    private int loadRounds;
 
     private final Console console;
     private final NodeLauncher launcher;
@@ -87,6 +92,7 @@ final class RehearseCommand implements Callable<Integer> {
             Matcher address = KAFKA_ADDRESS.matcher(ready);
             if (address.find()) {
                 COMMANDS.forEach(command -> run(command, address.group(1)));
+                load(address.group(1));
             }
             Matcher admin = ADMIN_ADDRESS.matcher(ready);
             if (admin.find()) {
@@ -110,6 +116,7 @@ final class RehearseCommand implements Callable<Integer> {
             for (String protocol : List.of("classic", "consumer")) {
                 readInGroup(bootstrap, protocol);
             }
+            load(bootstrap);
             cluster.restart(1);
             long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
             while (run(List.of("brokers", "restart-check", "2"), bootstrap) != ExitCode.DONE
@@ -117,6 +124,13 @@ final class RehearseCommand implements Callable<Integer> {
                 Thread.onSpinWait();
             }
             COMMANDS_AFTER_A_RESTART.forEach(command -> run(command, bootstrap));
+        }
+    }
+
+    private void load(String bootstrap) {
+        if (loadRounds > 0) {
+            run(List.of("topics", "create", LOADED_TOPIC, "--partitions", "16"), bootstrap);
+            console.line("load records=" + new RehearsedLoad(bootstrap, LOADED_TOPIC, loadRounds).run());
         }
     }
 
