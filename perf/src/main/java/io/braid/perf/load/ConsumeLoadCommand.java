@@ -1,8 +1,6 @@
 package io.braid.perf.load;
 
-import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ReceivedSequences;
@@ -11,7 +9,6 @@ import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -19,7 +19,8 @@ public final class PageCache {
     /** Has the files below a directory written to the disk and dropped from memory, but for pages that a process has mapped. */
     public static void evict(Path directory) throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder("sh", "-c", EVICT, "evict").redirectErrorStream(true);
-        LiveDirectory.files(directory).keySet().forEach(file -> command.command().add(file.toString()));
+        LiveDirectory.files(directory).keySet().forEach(file -> command.command()
+                .add(file.toString()));
         Process process = command.start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
@@ -32,7 +33,9 @@ public final class PageCache {
         long bytes = 0;
         for (long pid : pids) {
             for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "io"))) {
-                bytes += line.startsWith(READ_BYTES) ? Long.parseLong(line.substring(READ_BYTES.length()).strip()) : 0;
+                bytes += line.startsWith(READ_BYTES)
+                        ? Long.parseLong(line.substring(READ_BYTES.length()).strip())
+                        : 0;
             }
         }
         return bytes;
