@@ -32,7 +32,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--kafka-home", paramLabel = "DIR", required = true, description = "Jars of Apache Kafka.")
     private Path kafkaHome;
 
-    @Option(names = "--quick", description = "A quarter of an hour instead of one and three quarters.")
+    @Option(names = "--quick", description = "A quarter of an hour instead of two hours.")
     private boolean quick;
 
     @Option(names = "--tiny", description = "A few minutes, and no figure means anything: to see that it works.")

@@ -28,7 +28,7 @@ record Extent(
         int rate,
         int connections) {
 
-    /** An hour and three quarters on two cores. */
+    /** About two hours on two cores. */
     static final Extent FULL = new Extent(
             3, 8, 3, 30, 2, 1_000_000, "1000,10000,25000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
 
