@@ -19,10 +19,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One fetch from its arrival to its answer: look at the partitions on their shards' threads, read, and answer or wait.
+ * One fetch from its arrival to its answer: look at the partitions in their shards, read, and answer or wait.
  *
- * <p>The steps run on the connection's event loop, one at a time; in between, shard threads fill in what they know and a
- * reader thread may read. A round that waits is woken by the session when enough new bytes were signalled, or by its
+ * <p>The steps run on the connection's event loop, one at a time; in between, shard threads fill in what they know (the
+ * event loop does for those that are idle) and a reader thread may read. A round that waits is woken by the session when enough new bytes were signalled, or by its
  * deadline, and then looks again.
  */
 final class FetchRound {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * What clients may read of one shard: snapshots of its partitions, which other threads read from later, and the interests that
  * fetchers leave with them. A shard that is offline has resigned its roles, and so refuses all reads.
  *
- * <p>Owned by the shard thread; offsets are those of partitions.
+ * <p>Owned by the shard thread, or by who is in its place ({@link ShardThread#runHere}), so nothing here may touch a disk. Offsets are those of partitions.
  */
 final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final int shardId;

@@ -25,8 +25,8 @@ public final class OldestRecords {
     private boolean surveyed;
 
     /**
-     * Learns what it can by reading the indexes of sealed segments from front to back, the first time that it is called. That takes a twentieth
-     * of looking each partition up.
+     * Learns what it can by reading the indexes of sealed segments from front to back, the first time that it is called. That is several times
+     * cheaper than looking each partition up. Blocks.
      *
      * @param segments oldest first
      */
