@@ -4,7 +4,7 @@
 
   <groupId>io.braid</groupId>
   <artifactId>braid</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Braid</name>
   <description>A Kafka-compatible event-streaming broker whose partitions cost next to nothing</description>
