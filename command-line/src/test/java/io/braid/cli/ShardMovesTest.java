@@ -6,6 +6,7 @@ import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.ReplicaContents;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.ThreeNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +56,14 @@ class ShardMovesTest {
         return run.out();
     }
 
+    /** The check covers all shards of a pool and the controller quorum, so it can pass later than a topic is in sync. */
+    private void awaitRestartable(int broker) {
+        ThreeNodes.await("broker " + broker + " cannot be restarted", () -> braid(
+                        "brokers", "restart-check", Integer.toString(broker))
+                .out()
+                .contains("may be stopped"));
+    }
+
     /** Ids of the shards with a replica on a node's disk. */
     private Set<String> onDisk(int node) throws Exception {
         try (Stream<Path> shards = Files.list(cluster.data(node).resolve("shards"))) {
@@ -83,7 +92,7 @@ class ShardMovesTest {
                 assertThat(done("brokers", "list"))
                         .contains("broker=3 state=running cordoned=true rack=- shards=0 leads=0");
                 assertThat(braid("brokers", "remove", "3").err()).contains("broker 3 is running");
-                done("brokers", "restart-check", "3");
+                awaitRestartable(3);
                 cluster.take(3).close();
                 done("brokers", "remove", "3");
                 assertThat(done("brokers", "list")).doesNotContain("broker=3");
@@ -197,7 +206,7 @@ class ShardMovesTest {
                         .contains("pool 0 has replication factor 3 now, with 1 other topics: other");
                 cluster.awaitInSync(TOPIC, 3);
                 cluster.awaitInSync("other", 3);
-                assertThat(done("brokers", "restart-check", "2")).contains("may be stopped");
+                awaitRestartable(2);
                 records.finish();
                 records.check(client);
             }

@@ -49,6 +49,10 @@ final class ClusterPlan {
                 .collect(Collectors.joining(","));
     }
 
+    int kafkaPort(int node) {
+        return port(node, KAFKA);
+    }
+
     /** Where a node's other listener is, if it has one. */
     String gateway(int node) {
         return "127.0.0.1:" + port(node, GATEWAY);

@@ -104,7 +104,7 @@ class ClusterTest {
                 records.awaitAcks(1_000);
                 cluster.start(2);
                 cluster.awaitInSync(TOPIC, 3);
-                cluster.await(TOPIC, p -> p.leader().id() == p.replicas().get(0).id());
+                cluster.await(TOPIC, p -> p.replicas().get(0).equals(p.leader()));
                 records.finish();
                 records.check(client);
             }

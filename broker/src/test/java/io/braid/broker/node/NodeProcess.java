@@ -19,6 +19,7 @@ final class NodeProcess implements AutoCloseable {
 
     private final Process process;
     private final long readyMs;
+    private volatile boolean paused;
 
     private NodeProcess(Process process, long readyMs) {
         this.process = process;
@@ -74,12 +75,18 @@ final class NodeProcess implements AutoCloseable {
 
     /** SIGSTOP: it answers nobody, and its connections stay. */
     void pause() throws IOException, InterruptedException {
+        paused = true;
         signal("STOP");
     }
 
     /** SIGCONT. */
     void resume() throws IOException, InterruptedException {
         signal("CONT");
+        paused = false;
+    }
+
+    boolean isPaused() {
+        return paused;
     }
 
     private void signal(String name) throws IOException, InterruptedException {

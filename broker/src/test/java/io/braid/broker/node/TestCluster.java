@@ -3,22 +3,29 @@ package io.braid.broker.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
  * Nodes of one cluster, in this JVM or each in a process of its own, with an admin client.
@@ -27,6 +34,7 @@ import org.apache.kafka.common.errors.RetriableException;
  */
 public final class TestCluster<N extends AutoCloseable> implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final short METADATA_VERSION = 12;
 
     /** Starts one node and returns when it serves. */
     private interface Starter<N> {
@@ -113,46 +121,70 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         nodes.put(id, starter.start(plan.data(id), plan.settings(id)));
     }
 
+    /** Creates a topic and waits until every running broker knows it. */
     public void createTopic(String name, int partitions, Map<String, String> configs) throws Exception {
         admin.createTopics(List.of(new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(configs)))
                 .all()
                 .get();
+        await(name, partition -> true);
     }
 
     public TopicDescription describe(String topic) throws Exception {
         return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
     }
 
-    /** None while the broker that was asked does not know the topic yet. */
-    private List<TopicPartitionInfo> partitions(String topic) throws Exception {
-        try {
-            return describe(topic).partitions();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RetriableException) {
-                return List.of();
-            }
-            throw e;
-        }
-    }
-
-    /** The broker that leads the topic's only partition, or its first; waits until the one that is asked knows it. */
+    /** The leader of the topic's first partition. Waits until every running broker knows a leader for each partition. */
     public int leader(String topic) throws Exception {
         return await(topic, p -> p.leader() != null).get(0).leader().id();
     }
 
-    /** Waits until every partition of the topic is as wanted, and returns them. */
+    /**
+     * Waits until all running brokers report the same partitions for the topic and each partition matches. Brokers apply metadata
+     * at different times, so a response from one broker says nothing about the broker that gets the test's next request.
+     */
     public List<TopicPartitionInfo> await(String topic, Predicate<TopicPartitionInfo> wanted) throws Exception {
         long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
-            List<TopicPartitionInfo> partitions = partitions(topic);
+            Set<List<TopicPartitionInfo>> reported = new HashSet<>();
+            nodes.forEach((id, node) -> {
+                if (!(node instanceof NodeProcess process && process.isPaused())) {
+                    partitions(id, topic).ifPresent(reported::add);
+                }
+            });
+            List<TopicPartitionInfo> partitions =
+                    reported.size() == 1 ? reported.iterator().next() : List.of();
             if (!partitions.isEmpty() && partitions.stream().allMatch(wanted)) {
                 return partitions;
             }
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("still not: " + partitions);
+                throw new AssertionError("timed out waiting for topic " + topic + "; brokers report " + reported);
             }
             Thread.sleep(20);
         }
+    }
+
+    /** The partitions that one broker reports, none if it does not know the topic. Empty if the broker is not running. */
+    private Optional<List<TopicPartitionInfo>> partitions(int broker, String topic) {
+        MetadataRequestData request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)));
+        MetadataResponse response;
+        try (RawConnection connection = new RawConnection(plan.kafkaPort(broker))) {
+            MetadataResponseData data = connection.call(ApiKeys.METADATA, METADATA_VERSION, request);
+            response = new MetadataResponse(data, METADATA_VERSION);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        Function<Integer, Node> node = id -> response.brokersById().getOrDefault(id, new Node(id, "", -1));
+        return Optional.of(response.topicMetadata().stream()
+                .flatMap(metadata -> metadata.partitionMetadata().stream())
+                .map(p -> new TopicPartitionInfo(
+                        p.partition(),
+                        p.leaderId.map(node).orElse(null),
+                        p.replicaIds.stream().map(node).toList(),
+                        p.inSyncReplicaIds.stream().map(node).toList()))
+                .sorted(Comparator.comparingInt(TopicPartitionInfo::partition))
+                .toList());
     }
 
     public List<TopicPartitionInfo> awaitInSync(String topic, int replicas) throws Exception {

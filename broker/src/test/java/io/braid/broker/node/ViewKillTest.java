@@ -59,7 +59,7 @@ class ViewKillTest {
                     .electLeaders(ElectionType.PREFERRED, null)
                     .partitions()
                     .get();
-            cluster.await("all", p -> p.leader().id() == p.replicas().get(0).id());
+            cluster.await("all", p -> p.replicas().get(0).equals(p.leader()));
             records.awaitMore(2_000);
             records.finish();
             List<String> left = read(cluster.bootstrap());
