@@ -68,6 +68,8 @@
     <braid.warnings>-Werror</braid.warnings>
     <!-- Tests run code for seconds: the simple compiler and collector need half of the CPU time there. -->
     <braid.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</braid.test.jit>
+    <!-- Two test JVMs at a time, because cluster tests wait more than they compute. -->
+    <forkCount>2</forkCount>
     <!-- That class asserts that no document is larger than a mapped chunk, which nothing in it rests on: large batches are. -->
     <argLine>${braid.jvm.opens} ${braid.jvm.flags} -da:net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore -Xmx1g ${braid.test.jit}</argLine>
   </properties>
