@@ -149,10 +149,15 @@ final class NodeHandlers implements AutoCloseable {
                 config.values(),
                 pools,
                 metadata,
-                shards,
-                minInSyncReplicas,
+                topic -> new ShardCoordinatorLog(
+                        shards,
+                        topic,
+                        () -> metadata.image().topic(topic.name()).orElse(topic),
+                        minInSyncReplicas,
+                        readers),
                 this::join,
-                readers,
+                new ThreadTimer("braid-groups"),
+                System::currentTimeMillis,
                 background,
                 metrics.groups()));
         ShardTransactions held = new ShardTransactions(shards, topic -> metadata.image()

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -65,6 +66,7 @@ public final class GroupCoordinator {
     private final GroupConfig config;
     private final GroupEvents events;
     private final TransactionJoins joins;
+    private final LongSupplier clockMs;
 
     GroupCoordinator(
             CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions,
@@ -72,13 +74,15 @@ public final class GroupCoordinator {
             ConsumerProtocol consumerProtocol,
             GroupConfig config,
             GroupEvents events,
-            TransactionJoins joins) {
+            TransactionJoins joins,
+            LongSupplier clockMs) {
         this.partitions = partitions;
         this.offsetsTopic = offsetsTopic;
         this.consumerProtocol = consumerProtocol;
         this.config = config;
         this.events = events;
         this.joins = joins;
+        this.clockMs = clockMs;
     }
 
     // ---- where
@@ -156,7 +160,7 @@ public final class GroupCoordinator {
         if (topic.isEmpty()) {
             return CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception());
         }
-        long nowMs = System.currentTimeMillis();
+        long nowMs = clockMs.getAsLong();
         Participant here = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), topic.get()));
         boolean announced = from.version() < JOINS_BY_COMMITTING;
         return joins.join(new Join(

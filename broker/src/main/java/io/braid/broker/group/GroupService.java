@@ -4,12 +4,12 @@ import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
+import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.Reply;
-import io.braid.broker.coordinator.ShardCoordinatorLog;
-import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.group.api.ConsumerGroupDescribeHandler;
 import io.braid.broker.group.api.ConsumerGroupHeartbeatHandler;
 import io.braid.broker.group.api.DeleteGroupsHandler;
@@ -32,7 +32,6 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.security.Authorizer;
-import io.braid.broker.shard.Shards;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.broker.transaction.TransactionalOffsets;
@@ -48,7 +47,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -61,9 +61,10 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     /**
      * What the node gives.
      *
-     * @param minInSyncReplicas of a topic as it is configured now
+     * @param logs of the partitions of the offsets topic
      * @param joins how offsets get into transactions
-     * @param readers threads that may wait for a disk
+     * @param timer closed with the service
+     * @param clockMs the wall clock that the shard threads use
      * @param background threads for assignments
      */
     public record Node(
@@ -71,10 +72,10 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
             ConfigValues values,
             PoolPolicy pools,
             MetadataSource metadata,
-            Shards shards,
-            ToIntFunction<TopicImage> minInSyncReplicas,
+            Function<TopicImage, CoordinatorLog> logs,
             TransactionJoins joins,
-            Executor readers,
+            CoordinatorTimer timer,
+            LongSupplier clockMs,
             Executor background,
             GroupEvents events) {}
 
@@ -98,13 +99,13 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         background = node.background();
         partitions = new CoordinatorPartitions<>(
                 TOPIC,
-                new ThreadTimer("braid-groups"),
+                node.timer(),
                 node.nodeId(),
                 metadata::image,
                 (topic, partition) -> new CoordinatorPartition<>(
                         TOPIC,
                         partition,
-                        log(node, topic),
+                        node.logs().apply(topic),
                         () -> new GroupCore(consumerProtocol, config, Uuid::randomUuid, node.events()::rebalanced),
                         codec,
                         metadata::image,
@@ -118,8 +119,8 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
                         node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
                         node.pools()));
-        coordinator =
-                new GroupCoordinator(partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins());
+        coordinator = new GroupCoordinator(
+                partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins(), node.clockMs());
     }
 
     public GroupCoordinator coordinator() {
@@ -201,15 +202,6 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     @Override
     public void close() {
         partitions.close();
-    }
-
-    private static ShardCoordinatorLog log(Node node, TopicImage topic) {
-        return new ShardCoordinatorLog(
-                node.shards(),
-                topic,
-                () -> node.metadata().image().topic(TOPIC).orElse(topic),
-                node.minInSyncReplicas(),
-                node.readers());
     }
 
     private static GroupConfig config(ConfigValues values) {
