@@ -22,6 +22,8 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
 
     private static final short FIRST_VERSION_WITH_FEATURES = 3;
+    /** Clients of older versions fail on a supported feature whose minimum level is 0 (KAFKA-17011). */
+    private static final short FIRST_VERSION_WITH_LEVEL_ZERO = 4;
 
     private final ApiCatalog catalog;
     private final int nodeId;
@@ -50,6 +52,9 @@ public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsReq
         ApiVersionsResponseData response = catalog.apiVersionsResponse();
         if (version >= FIRST_VERSION_WITH_FEATURES) {
             addFeatures(response, image);
+        }
+        if (version < FIRST_VERSION_WITH_LEVEL_ZERO) {
+            response.supportedFeatures().removeIf(feature -> feature.minVersion() == 0);
         }
         return CompletableFuture.completedFuture(response);
     }

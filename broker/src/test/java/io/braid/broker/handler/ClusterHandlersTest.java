@@ -80,6 +80,22 @@ class ClusterHandlersTest {
         }
 
         @Test
+        void omitsSupportedFeaturesWithMinimumLevelZeroBeforeVersionFour() {
+            ApiVersionsResponseData older = cluster.send(ApiKeys.API_VERSIONS, 3, request(3));
+            ApiVersionsResponseData newer = cluster.send(ApiKeys.API_VERSIONS, 4, request(4));
+
+            assertThat(older.supportedFeatures()).extracting(f -> f.name()).containsExactly("metadata.version");
+            assertThat(older.supportedFeatures()).allMatch(f -> f.minVersion() >= 1);
+            assertThat(newer.supportedFeatures().find("transaction.version").minVersion())
+                    .isZero();
+            // Braid's producer sends version 3 and selects its transaction protocol by the finalized level.
+            assertThat(older.finalizedFeatures())
+                    .allMatch(f -> f.minVersionLevel() >= 1)
+                    .extracting(f -> f.name())
+                    .containsExactlyInAnyOrder("metadata.version", "transaction.version");
+        }
+
+        @Test
         void refusesIllegalNamesOfClientSoftware() {
             for (int version = 3; version <= 5; version++) {
                 for (String name : List.of("", "no spaces", "-dash")) {
