@@ -7,11 +7,11 @@ import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.ReadableRecords;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -47,18 +47,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     @Override
     public void handle(RequestContext ctx) {
         ListOffsetsRequestData request = (ListOffsetsRequestData) ctx.body();
-        List<PartitionLookup.Asked<Long>> asked = new ArrayList<>();
-        Set<List<Object>> seen = new HashSet<>();
-        for (ListOffsetsRequestData.ListOffsetsTopic topic : request.topics()) {
-            for (ListOffsetsRequestData.ListOffsetsPartition p : topic.partitions()) {
-                PartitionLookup.Asked<Long> one = new PartitionLookup.Asked<>(
-                        topic.name(), p.partitionIndex(), p.currentLeaderEpoch(), p.timestamp());
-                if (!seen.add(List.of(topic.name(), p.partitionIndex())) || !known(p.timestamp())) {
-                    one.error = known(p.timestamp()) ? Errors.INVALID_REQUEST : Errors.UNSUPPORTED_VERSION;
-                }
-                asked.add(one);
-            }
-        }
+        List<PartitionLookup.Asked<Long>> asked = requestedPartitions(request, ctx.apiVersion());
         List<PartitionLookup.Asked<Long>> sound =
                 asked.stream().filter(a -> a.error == Errors.NONE).toList();
         lookup.look(
@@ -68,8 +57,35 @@ public final class ListOffsetsHandler implements ApiHandler {
                 () -> ctx.reply(answer(asked, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion())));
     }
 
-    private static boolean known(long timestamp) {
-        return timestamp >= EARLIEST_PENDING_UPLOAD;
+    /** Returns one entry per partition, with an error if the request repeats the partition or its timestamp is unsupported. */
+    private static List<PartitionLookup.Asked<Long>> requestedPartitions(
+            ListOffsetsRequestData request, short version) {
+        Map<TopicPartition, PartitionLookup.Asked<Long>> requested = new LinkedHashMap<>();
+        for (ListOffsetsRequestData.ListOffsetsTopic topic : request.topics()) {
+            for (ListOffsetsRequestData.ListOffsetsPartition p : topic.partitions()) {
+                PartitionLookup.Asked<Long> one = new PartitionLookup.Asked<>(
+                        topic.name(), p.partitionIndex(), p.currentLeaderEpoch(), p.timestamp());
+                if (requested.put(new TopicPartition(topic.name(), p.partitionIndex()), one) != null) {
+                    one.error = Errors.INVALID_REQUEST;
+                } else if (p.timestamp() < lowestTimestamp(version)) {
+                    one.error = Errors.UNSUPPORTED_VERSION;
+                }
+            }
+        }
+        return List.copyOf(requested.values());
+    }
+
+    /** Special timestamps count down, so a version supports every timestamp from this one upward. */
+    private static long lowestTimestamp(short version) {
+        if (version >= 11) {
+            return EARLIEST_PENDING_UPLOAD;
+        }
+        return switch (version) {
+            case 9, 10 -> LATEST_TIERED;
+            case 8 -> EARLIEST_LOCAL;
+            case 7 -> MAX_TIMESTAMP;
+            default -> EARLIEST;
+        };
     }
 
     /** Whether it asks for what only tiered storage has: data that was uploaded, or waits to be. */

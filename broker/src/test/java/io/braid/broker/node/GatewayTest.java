@@ -48,8 +48,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -312,6 +317,37 @@ class GatewayTest {
         Set<Short> missing = offered(brokers.substring(0, brokers.indexOf(',')));
         missing.removeAll(offered(cluster.gateway(1)));
         assertThat(missing).containsExactly(WatchApi.KEY);
+    }
+
+    @Test
+    void listOffsetsRejectsRepeatedPartitionsAndTimestampsOfLaterVersions() throws Exception {
+        topic("list-offsets");
+        produce(behind(1), "list-offsets", PARTITIONS);
+        ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1);
+        // Partitions 0-7 appear twice, and 8-15 request the largest timestamp, which version 6 lacks.
+        for (int count : List.of(PARTITIONS, 8)) {
+            request.topics()
+                    .add(new ListOffsetsTopic()
+                            .setName("list-offsets")
+                            .setPartitions(IntStream.range(0, count)
+                                    .mapToObj(p -> new ListOffsetsPartition()
+                                            .setPartitionIndex(p)
+                                            .setTimestamp(p / 8 == 1 ? -3 : -2))
+                                    .toList()));
+        }
+        List<Errors> expected = List.of(Errors.INVALID_REQUEST, Errors.UNSUPPORTED_VERSION, Errors.NONE);
+        String gateway = cluster.gateway(1);
+
+        try (RawConnection connection =
+                new RawConnection(Integer.parseInt(gateway.substring(gateway.indexOf(':') + 1)))) {
+            ListOffsetsResponseData response = connection.call(ApiKeys.LIST_OFFSETS, 6, request);
+
+            assertThat(response.topics().stream().flatMap(topic -> topic.partitions().stream()))
+                    .hasSize(PARTITIONS)
+                    .allSatisfy(p -> assertThat(Errors.forCode(p.errorCode()))
+                            .as("partition %d", p.partitionIndex())
+                            .isEqualTo(expected.get(p.partitionIndex() / 8)));
+        }
     }
 
     private static Set<Short> offered(String address) throws Exception {

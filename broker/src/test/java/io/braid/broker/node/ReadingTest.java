@@ -122,7 +122,7 @@ class ReadingTest {
             throws Exception {
         String topic = "epochs" + epochFromNow;
         create(topic, 10, 10);
-        int epoch = offset(topic, -1).leaderEpoch();
+        int epoch = offset(topic, 11, -1).leaderEpoch();
         FetchPartition asked =
                 switch (epochFromNow) {
                     case 0 -> partition(5).setLastFetchedEpoch(epoch + 1);
@@ -170,7 +170,20 @@ class ReadingTest {
         String topic = "local" + -asked;
         create(topic, 10, 10);
 
-        assertThat(offset(topic, asked).offset()).isEqualTo(offset);
+        assertThat(offset(topic, 11, asked).offset()).isEqualTo(offset);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 1", "-2, 1", "-3, 7", "-4, 8", "-5, 9", "-6, 11", "-7, 12"})
+    void specialTimestampRequiresTheVersionThatIntroducedIt(long timestamp, int firstVersion) throws Exception {
+        String topic = "special" + -timestamp;
+        create(topic, 10);
+
+        for (int version = 1; version <= 11; version++) {
+            assertThat(Errors.forCode(offset(topic, version, timestamp).errorCode()))
+                    .as("version %d", version)
+                    .isEqualTo(version < firstVersion ? Errors.UNSUPPORTED_VERSION : Errors.NONE);
+        }
     }
 
     @Test
@@ -233,15 +246,15 @@ class ReadingTest {
         }
     }
 
-    private static ListOffsetsResponseData.ListOffsetsPartitionResponse offset(String topic, long timestamp)
-            throws Exception {
+    private static ListOffsetsResponseData.ListOffsetsPartitionResponse offset(
+            String topic, int version, long timestamp) throws Exception {
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setTopics(List.of(new ListOffsetsTopic()
                         .setName(topic)
                         .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp)))));
         try (RawConnection connection = new RawConnection(node)) {
-            ListOffsetsResponseData answer = connection.call(ApiKeys.LIST_OFFSETS, 11, request);
+            ListOffsetsResponseData answer = connection.call(ApiKeys.LIST_OFFSETS, version, request);
             return answer.topics().get(0).partitions().get(0);
         }
     }
