@@ -29,8 +29,11 @@ public final class MetadataVersion {
     public static final short GATEWAYS = 8;
     /** From here on brokers add up together what prefixes of topic names have stored. */
     public static final short STORED_LIMITS = 8;
+    /** From this level on, a transaction can complete while one of its shards has no leader. */
+    public static final short DEFERRED_MARKERS = 9;
+
     /** The newest that this code can work with. */
-    public static final short LATEST = PREFIXES;
+    public static final short LATEST = DEFERRED_MARKERS;
 
     private MetadataVersion() {}
 
