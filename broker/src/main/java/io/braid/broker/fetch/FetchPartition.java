@@ -174,6 +174,9 @@ final class FetchPartition implements FetchInterest {
         snapshot = answer;
         committed = wantsCommitted;
         endOffset = answer.endOffset(wantsCommitted);
+        if (view != null) {
+            view.seek(fetchOffset, answer.leaderEpoch());
+        }
         // Most of what is gone from a shard's log was not for this client, which goes on behind it.
         boolean goesOn = view != null && fetchOffset >= 0;
         error = answer.check(goesOn ? Math.max(fetchOffset, answer.logStartOffset()) : fetchOffset);
@@ -305,6 +308,8 @@ final class FetchPartition implements FetchInterest {
             sentHighWatermark = snapshot.highWatermark();
             sentLastStable = lastStableOffset();
             sentLogStart = snapshot.logStartOffset();
+        } else {
+            sentHighWatermark = -1; // an error carries no offsets, so the next successful response repeats them
         }
     }
 }

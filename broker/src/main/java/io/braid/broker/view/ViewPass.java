@@ -87,7 +87,7 @@ final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
                     held = true;
                     return stop(next.offset());
                 }
-                case ABORTED -> {
+                case ABORTED, DELETED -> {
                     return true;
                 }
                 case COMMITTED -> {

@@ -28,7 +28,10 @@ public final class ViewReader {
     private final TopicNames names;
     private final TopicImage view;
     private final boolean committed;
-    private final LogOrderReader log = new LogOrderReader();
+    private LogOrderReader log = new LogOrderReader();
+
+    /** The shard's leader epoch at the last {@link #seek}. */
+    private int leaderEpoch = -1;
 
     /** Where the client is. */
     private long fromOffset = -1;
@@ -85,6 +88,27 @@ public final class ViewReader {
         return new ViewedLog(this, whole);
     }
 
+    /**
+     * Sets the client's position. Call it for every fetch, including one that has no room to read this partition: the scan progress applies only to
+     * the offset at which the scan started, and only within one leader epoch, because an unclean election can replace scanned entries.
+     */
+    public void seek(long offset, int currentLeaderEpoch) {
+        if (currentLeaderEpoch != leaderEpoch) {
+            leaderEpoch = currentLeaderEpoch;
+            log = new LogOrderReader();
+            restartAt(offset);
+        } else if (offset != fromOffset) {
+            restartAt(offset);
+        }
+    }
+
+    private void restartAt(long offset) {
+        fromOffset = offset;
+        passedTo = offset;
+        unfinished = false;
+        held = false;
+    }
+
     /** Whether there may be something behind what was passed over: the client should ask again at once. */
     public boolean isUnfinished() {
         return unfinished;
@@ -113,10 +137,7 @@ public final class ViewReader {
     /** The next records, the first of which has {@code offset} or a later one; empty when what was looked at has none. */
     FetchedRecords read(WholeLog whole, long offset, int maxBytes, long endOffset, ByteBufAllocator alloc)
             throws IOException {
-        if (offset != fromOffset) {
-            fromOffset = offset;
-            passedTo = offset;
-        }
+        seek(offset, leaderEpoch);
         unfinished = false;
         held = false;
         if (passedTo >= endOffset) {

@@ -30,6 +30,8 @@ final class ViewTransactions {
     enum Outcome {
         COMMITTED,
         ABORTED,
+        /** The log start has passed the batch, so the shard no longer knows whether its transaction was aborted. */
+        DELETED,
         /** Nobody knows yet. */
         OPEN
     }
@@ -57,6 +59,11 @@ final class ViewTransactions {
         if (snapshot == null) {
             askAbout(key, expected);
             snapshot = known.get(key);
+        }
+        // This snapshot is newer than the reader's, and its aborted transactions are complete only from its own log
+        // start.
+        if (BatchHeader.lastOffset(batch, at) < snapshot.logStartOffset()) {
+            return Outcome.DELETED;
         }
         if (BatchHeader.lastOffset(batch, at) >= snapshot.lastStableOffset()) {
             return Outcome.OPEN;

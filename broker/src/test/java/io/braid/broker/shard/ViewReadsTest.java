@@ -1,0 +1,142 @@
+package io.braid.broker.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.TestBatches;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.view.TopicNames;
+import io.braid.broker.view.ViewReader;
+import io.braid.controller.Command;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.TopicImage;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads a view with read_committed while the shard changes between the snapshot and the read. */
+@Timeout(120)
+class ViewReadsTest {
+    private static final Uuid VIEW = new Uuid(3, 4);
+
+    private TwoBrokers brokers;
+    private ViewReader reader;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        brokers = new TwoBrokers(dir);
+        brokers.controller.apply(new Command.CreateTopics(
+                List.of(NewTopic.of(VIEW, "all", 1, 2, Map.of(TopicImage.VIEW_OF, "t"))), new PoolPolicy(1, 2), false));
+        TopicImage view = brokers.controller.image().topic(VIEW).orElseThrow();
+        reader = new ViewReader(brokers.leader, brokers.controller::image, new TopicNames(), view, true);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        brokers.close();
+    }
+
+    @Test
+    void abortedRecordsStayHiddenWhenTheLogStartPassesThemAfterTheSnapshot() throws Exception {
+        write(TestBatches.transactional(0, 0, 0, 3, 2));
+        abort();
+        write(TestBatches.plain(0, 2, 2));
+        PartitionSnapshot snapshot = snapshot();
+
+        CompletableFuture<Errors> moved = new CompletableFuture<>();
+        brokers.leader.moveLogStart(brokers.shard, TestBatches.TOPIC, 0, 4, (error, start) -> moved.complete(error));
+        brokers.replicateUntil(moved);
+
+        assertThat(moved).isCompletedWithValue(Errors.NONE);
+        assertThat(brokers.read(brokers.leader, false).aborted().isEmpty()).isTrue();
+        assertThat(countRecords(snapshot)).isEqualTo(2);
+    }
+
+    @Test
+    void abortedRecordsStayHiddenWhenTheTransactionEndsAfterTheSnapshot() throws Exception {
+        write(TestBatches.transactional(0, 0, 0, 3, 2));
+        write(TestBatches.plain(0, 2, 2));
+        PartitionSnapshot snapshot = snapshot();
+
+        abort();
+
+        assertThat(countRecords(snapshot)).isEqualTo(2);
+    }
+
+    @Test
+    void scanProgressIsDiscardedAfterASeekOrALeaderChange() throws Exception {
+        write(TestBatches.plain(1, 2, 2));
+        write(TestBatches.transactional(0, 0, 0, 3, 2));
+        PartitionSnapshot snapshot = snapshot();
+        int epoch = snapshot.leaderEpoch();
+        long afterPlain = snapshot.highWatermark() - 3;
+
+        for (long[] next : new long[][] {{0, epoch}, {afterPlain, epoch + 1}}) {
+            reader.seek(afterPlain, epoch);
+            assertThat(read(snapshot, afterPlain).sizeInBytes()).isZero();
+            assertThat(reader.isHeld()).isTrue();
+
+            reader.seek(next[0], (int) next[1]);
+
+            assertThat(reader.isHeld()).isFalse();
+            assertThat(reader.passedTo()).isEqualTo(next[0]);
+        }
+    }
+
+    private void write(PartitionAppend append) throws Exception {
+        brokers.replicateUntil(brokers.append(append));
+        assertThat(append.error()).isEqualTo(Errors.NONE);
+    }
+
+    private void abort() throws Exception {
+        CompletableFuture<Errors> ended = new CompletableFuture<>();
+        TransactionEnd abort = new TransactionEnd(TestBatches.PRODUCER, (short) 0, false, TransactionEnd.ANY_STAMP);
+        new ShardTransactions(brokers.leader, topic -> 2)
+                .end(brokers.shard, snapshot().leaderEpoch(), abort, ended::complete);
+        brokers.replicateUntil(ended);
+        assertThat(ended).isCompletedWithValue(Errors.NONE);
+    }
+
+    private PartitionSnapshot snapshot() throws Exception {
+        CompletableFuture<PartitionSnapshot> taken = new CompletableFuture<>();
+        brokers.leader.look(
+                brokers.shard,
+                (snapshots, removal) -> taken.complete(snapshots.whole(VIEW, -1, 0, reader::at, null)),
+                () -> {});
+        return taken.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    private static FetchedRecords read(PartitionSnapshot snapshot, long offset) throws IOException {
+        return snapshot.view()
+                .orElseThrow()
+                .read(offset, 1 << 20, true, snapshot.highWatermark(), UnpooledByteBufAllocator.DEFAULT);
+    }
+
+    private static int countRecords(PartitionSnapshot snapshot) throws IOException {
+        FetchedRecords records = read(snapshot, 0);
+        int count = 0;
+        for (FetchedRecords.Part part : records.parts()) {
+            ByteBuffer batches = ((FetchedRecords.Bytes) part).buffer().nioBuffer();
+            for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+                count += BatchHeader.count(batches, at);
+            }
+        }
+        records.release();
+        return count;
+    }
+}
