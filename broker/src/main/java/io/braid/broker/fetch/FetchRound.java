@@ -9,10 +9,12 @@ import io.braid.image.TopicImage;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
@@ -47,6 +49,9 @@ final class FetchRound {
     private List<FetchPartition> candidates = List.of();
     /** Of the image by which the candidates were located. */
     private long seenVersion;
+
+    /** The partitions that were unknown or denied when the request arrived. As in Kafka, their errors do not end the wait. */
+    private final Set<FetchPartition> rejected = new HashSet<>();
 
     private boolean interested;
     private boolean abandoned;
@@ -96,6 +101,8 @@ final class FetchRound {
                     p.prefer(service.selector().select(image, p.shardId(), terms.rack(), terms.listener()));
                 }
                 byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>()).add(p);
+            } else if (looks == 1) {
+                rejected.add(p);
             }
         }
         if (byShard.isEmpty()) {
@@ -227,18 +234,29 @@ final class FetchRound {
             return;
         }
         boolean mustAnswer =
-                found.full() || candidates.stream().anyMatch(p -> p.error() != Errors.NONE || p.isSentElsewhere());
+                found.full() || allRejected() || candidates.stream().anyMatch(this::endsWait);
         if (mustAnswer || found.bytes() >= terms.minBytes() || overdue || System.nanoTime() - deadlineNs >= 0) {
             finish();
         } else {
             releaseRecords();
             candidates.forEach(p -> {
-                if (p.hasDataToRead()) {
+                if (p.hasDataToRead() || p.error() != Errors.NONE) {
                     session.markReady(p);
                 }
             });
             await(terms.minBytes() - found.bytes());
         }
+    }
+
+    private boolean allRejected() {
+        return !rejected.isEmpty() && rejected.size() == session.partitions().size();
+    }
+
+    private boolean endsWait(FetchPartition p) {
+        if (p.error() == Errors.NONE) {
+            return p.isSentElsewhere();
+        }
+        return p.shardId() != FetchPartition.NO_SHARD || !rejected.contains(p);
     }
 
     private void finish() {

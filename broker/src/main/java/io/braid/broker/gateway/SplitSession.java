@@ -50,6 +50,8 @@ final class SplitSession {
     private static final class Row {
         FetchPartition asked;
         int leader = Routing.NOBODY;
+        /** Whether the partition existed when the leaders were last queried. */
+        boolean exists;
     }
 
     /** A session with one leader. */
@@ -185,6 +187,7 @@ final class SplitSession {
 
     private void locate(ClusterMap map, Key key, Row row) {
         int leader = map.leader(key.topic(), key.topicId(), key.partition());
+        row.exists = map.has(key.topic(), key.topicId(), key.partition());
         if (leader != row.leader) {
             leave(key, row);
             row.leader = leader;
@@ -274,8 +277,8 @@ final class SplitSession {
 
     private void take(ClusterMap map, Key key, PartitionData partition) {
         Errors of = Errors.forCode(partition.errorCode());
-        boolean behind = (of == Errors.UNKNOWN_TOPIC_OR_PARTITION || of == Errors.UNKNOWN_TOPIC_ID)
-                && map.has(key.topic(), key.topicId(), key.partition());
+        boolean unknown = of == Errors.UNKNOWN_TOPIC_OR_PARTITION || of == Errors.UNKNOWN_TOPIC_ID;
+        boolean behind = unknown && map.has(key.topic(), key.topicId(), key.partition());
         Row row = rows.get(key);
         if (row == null) {
             release(partition);
@@ -284,7 +287,10 @@ final class SplitSession {
             ask(key, row);
         } else {
             partition.setPreferredReadReplica(-1).setCurrentLeader(new LeaderIdAndEpoch());
-            news |= of != Errors.NONE
+            // As on a leader, a partition that was unknown or denied from the start does not end the wait for the
+            // others.
+            boolean rejected = (unknown && !row.exists) || of == Errors.TOPIC_AUTHORIZATION_FAILED;
+            news |= (of != Errors.NONE && !rejected)
                     || partition.records().sizeInBytes() > 0
                     || partition.divergingEpoch().epoch() >= 0;
             PartitionData before = found.put(key, partition);

@@ -153,6 +153,35 @@ class SplitSessionTest {
     }
 
     @Test
+    void unknownOrDeniedPartitionIsReportedWithoutEndingTheWait() {
+        FetchRequestData all = request(0, 1, 99);
+        session.update(all);
+        ask(all);
+        answer(1, 11, row(99, Errors.UNKNOWN_TOPIC_OR_PARTITION, 0), row(0, Errors.TOPIC_AUTHORIZATION_FAILED, 0));
+        assertThat(session.hasNews()).isFalse();
+        assertThat(session.hasRefusals()).isFalse();
+        answer(2, 12, row(1, Errors.NONE, 4));
+        assertThat(answered(true))
+                .isEqualTo(Map.of(0, "TOPIC_AUTHORIZATION_FAILED", 1, "4", 99, "UNKNOWN_TOPIC_OR_PARTITION"));
+    }
+
+    @Test
+    void seekReachesTheLeaderThatTakesOverThePartition() {
+        begin();
+        FetchRequestData seek = request(0);
+        seek.topics().get(0).partitions().get(0).setFetchOffset(3);
+        session.update(seek);
+        cluster.lead(0, 2);
+        assertThat(session.parts(cluster.map(), seek, 100)
+                        .get(2)
+                        .topics()
+                        .get(0)
+                        .partitions())
+                .extracting(FetchPartition::fetchOffset)
+                .containsExactly(3L);
+    }
+
+    @Test
     void leadersShareTheLimitAndGetTheEpochOfTheMap() {
         FetchRequestData all = request(0, 1, 2);
         session.update(all);
