@@ -1,27 +1,34 @@
 #!/usr/bin/env bash
-# Two releases in one cluster: tests/releases.sh
-# Builds the last release (or the commit PREVIOUS), starts three nodes of it, and takes them over to the present one by one
-# while a producer writes; then finalises metadata.version. Nothing that was acknowledged may be missing or there twice, and
-# both releases must serve each other's commands meanwhile.
-# Skipped, with a line that says so, where git or the history is not there. MVN: the command that builds.
+# Tests a rolling upgrade from each release: tests/releases.sh [COMMIT ...]
+# Builds the release, starts three nodes of it, and upgrades them one at a time while a producer writes; then raises
+# metadata.version. No acknowledged record may be missing or duplicated, and each version must serve the other's commands.
+# If the release has transactions and views, they are in use during the upgrade (needs Python with confluent-kafka).
+# The test prints a line and is skipped if git or the history is missing. MVN: the command that builds.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/.." && pwd)
-release=83ae5b0
+first=83ae5b0 # 0.1.0
+second=81cadcc # 0.2.0
 skip() { echo "skipped: releases side by side: $*"; exit 0; }
 
 command -v git > /dev/null || skip "no git"
 git -C "$root" rev-parse --git-dir > /dev/null 2>&1 || skip "no repository"
-previous=${PREVIOUS:-$release}
+# shellcheck disable=SC2086  # PREVIOUS is a list of commits
+[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second}
+if [ $# -gt 1 ]; then
+  for previous in "$@"; do "$here/releases.sh" "$previous"; done
+  exit
+fi
+previous=$1
 commit=$(git -C "$root" rev-parse --verify --quiet "$previous^{commit}") || skip "the history does not go back to $previous"
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-releases.XXXXXX")
-producer=
+producer= transactions=
 export DIR=$work/cluster BASE=${BASE:-24800} NODES=3 BRAID_HEAP=${BRAID_HEAP:-256m}
 export SETTINGS="default.replication.factor=3 min.insync.replicas=2 shards.per.pool=6 offsets.topic.num.partitions=4 log.segment.bytes=1048576"
 cleanup() {
   local status=$?
-  [ -z "$producer" ] || kill "$producer" 2> /dev/null || true
+  for pid in $producer $transactions; do kill "$pid" 2> /dev/null || true; done
   [ "$status" -eq 0 ] || tail -n 5 "$DIR"/*.out 2> /dev/null || true
   for id in 1 2 3; do "$here/cluster.sh" kill "$id" > /dev/null 2>&1 || true; done
   git -C "$root" worktree remove --force "$work/previous" > /dev/null 2>&1 || true
@@ -59,10 +66,22 @@ export BRAID_BOOTSTRAP=$boot
 ) &
 producer=$!
 
+python=/usr/bin/python3
+if git -C "$root" merge-base --is-ancestor "$second" "$commit"; then
+  if "$python" -c 'import confluent_kafka' 2> /dev/null; then
+    "$old" topics create payments.eu --partitions 3 > /dev/null
+    "$old" topics create all-payments --view-of payments. > /dev/null
+    "$python" "$here/clients/upgrade_transactions.py" "$boot" payments.eu all-payments "$work/enough" > "$work/transactions" 2>&1 &
+    transactions=$!
+  else
+    echo "skipped: transactions and views during the upgrade: $python has no confluent-kafka"
+  fi
+fi
+
 # Release 83ae5b0 now and then hangs in the last step of a stop, as it closes its Raft log. Its shards have other leaders by then, and
 # it is killed, as a service manager would do.
 stop_previous() { # ID
-  if [[ $commit == "$release"* ]]; then
+  if [[ $commit == "$first"* ]]; then
     STOP_SECONDS=30 "$here/cluster.sh" stop "$1" || "$here/cluster.sh" kill "$1"
   else
     "$here/cluster.sh" stop "$1"
@@ -97,6 +116,11 @@ takeover 3
 touch "$work/enough"
 wait "$producer" || { cat "$work/produced" >&2; fail "the producer saw an error"; }
 producer=
+if [ -n "$transactions" ]; then
+  wait "$transactions" || { tail -n 20 "$work/transactions" >&2; fail "transactions"; }
+  transactions=
+  tail -n 1 "$work/transactions"
+fi
 read_all "$new" "$work/back"
 sort "$work/sent" | cmp - <(sort "$work/back") || fail "what was acknowledged and what is there differ"
 echo "ok: $(wc -l < "$work/back") records over a rolling upgrade from $(git -C "$root" log -1 --format=%h "$commit"), $((SECONDS - began)) s"
