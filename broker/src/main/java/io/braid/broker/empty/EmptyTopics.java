@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -31,6 +32,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -281,8 +283,12 @@ public final class EmptyTopics implements AutoCloseable {
         attempts++;
         Map<Integer, List<Part>> byLeader = new LinkedHashMap<>();
         Map<Uuid, Closing> closing = new LinkedHashMap<>();
+        Set<Uuid> pending = undecided.stream().map(each -> each.topic().id()).collect(Collectors.toSet());
         for (Due due : topics) {
             TopicImage topic = due.topic();
+            if (pending.contains(topic.id())) {
+                continue; // a failed attempt would reopen the topic while its deletion can still be applied
+            }
             ShardImage first = image.shardOf(topic, 0);
             Decider decider = new Decider(first.id(), first.leaderEpoch(), attempts);
             Map<Integer, List<Part>> parts = new HashMap<>();
@@ -335,7 +341,8 @@ public final class EmptyTopics implements AutoCloseable {
         for (int i = 0; i < topics.size(); i++) {
             if (result.items().get(i).ok()) {
                 deleted.add(topics.get(i).topic().name());
-            } else {
+            } else if (result.items().get(i).error() != Errors.UNKNOWN_TOPIC_ID) {
+                // A topic that is already deleted must stay closed on leaders whose metadata still shows it.
                 stays(topics.get(i));
             }
         }

@@ -71,6 +71,10 @@ final class ClosedTopics {
         if (leaderEpoch < 0 || replica.isDying(topic) || decider.isOver(image.get())) {
             return -1;
         }
+        Closed current = closed.get(topic);
+        if (current != null && decider.isSupersededBy(current.decider())) {
+            return -1; // otherwise the end of this late attempt would reopen the topic during the current one
+        }
         long ends = ends(log, topic);
         GivenUp over = givenUp.get(topic);
         if (ends == NOT_EMPTY

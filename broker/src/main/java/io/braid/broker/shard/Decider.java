@@ -16,6 +16,11 @@ public record Decider(int shardId, int leaderEpoch, long attempt) {
                 .isEmpty();
     }
 
+    /** Whether the other attempt on the same topic is a later one, by this leader or by a successor. */
+    boolean isSupersededBy(Decider other) {
+        return leaderEpoch == other.leaderEpoch ? attempt < other.attempt : leaderEpoch < other.leaderEpoch;
+    }
+
     /** Whether this is the other one's attempt or a later one of the same leader. */
     boolean isNotBefore(Decider other) {
         return shardId == other.shardId && leaderEpoch == other.leaderEpoch && attempt >= other.attempt;
