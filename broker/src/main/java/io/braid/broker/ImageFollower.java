@@ -49,7 +49,6 @@ final class ImageFollower implements AutoCloseable {
         thread.execute(() -> {
             first.accept(image);
             shards.apply(image);
-            shards.deleteTopicsMissingIn(image);
             listener.applied(image, Optional.empty());
         });
         drain();

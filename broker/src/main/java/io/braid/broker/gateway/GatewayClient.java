@@ -31,6 +31,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
     private final PeerLinks links;
     private final Lane<Asked> lane;
     private final GatewayFetches fetches;
+    private final ReturnedBatches returned = new ReturnedBatches();
     /** Other brokers that know the client. */
     private final Set<Integer> known = new HashSet<>();
     /** Those that refuse all requests until they are told that their last refusal is known. */
@@ -73,6 +74,9 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
     }
 
     void pass(RequestContext context, Routing routing) {
+        if (context.body() instanceof ProduceRequestData produce) {
+            returned.onRequest(produce);
+        }
         lane.onRequest(new Passage<>(
                 new Asked(context), routing, context.apiVersion(), context.body(), context.sizeBytes(), nowMs()));
     }
@@ -195,6 +199,12 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
 
     @Override
     public void send(Passage<Asked> passage, int broker, ApiMessage part) {
+        if (passage.stage == Passage.Stage.REPEATED
+                && passage.routing() instanceof ProduceRouting routing
+                && returned.precede((ProduceRequestData) part)) {
+            lane.onAnswer(passage, part, Optional.of(routing.allFailed(part, routing.lost())), nowMs());
+            return;
+        }
         Asked asked = passage.request();
         ask(broker, asked.context, part, () -> lane.mayLeave(passage), served -> {
             if (served.muteMs() > asked.context.muteMs()) {
@@ -231,6 +241,9 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         } else if (request.silent) {
             endSilently(request.context, (ProduceResponseData) answer.get());
         } else {
+            if (answer.get() instanceof ProduceResponseData response) {
+                returned.onResponse((ProduceRequestData) request.context.body(), response);
+            }
             request.context.reply(answer.get());
         }
     }

@@ -126,11 +126,18 @@ final class ProduceRouting
     }
 
     private static boolean hasProducerId(PartitionProduceData asked) {
+        return sequence(asked) >= 0;
+    }
+
+    /** The batch's first sequence; negative if it has no producer id. */
+    static int sequence(PartitionProduceData asked) {
         if (!(asked.records() instanceof MemoryRecords records) || records.sizeInBytes() < BatchHeader.SIZE) {
-            return false;
+            return -1;
         }
         ByteBuffer batch = records.buffer();
-        return BatchHeader.producerId(batch, batch.position()) >= 0;
+        return BatchHeader.producerId(batch, batch.position()) < 0
+                ? -1
+                : BatchHeader.baseSequence(batch, batch.position());
     }
 
     /** A later batch comes too early while the one before it is held; a new leader that does not know the producer says it in another way. */

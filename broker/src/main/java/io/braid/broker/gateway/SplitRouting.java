@@ -131,8 +131,9 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return allFailed(part, place.nobody());
     }
 
+    /** A response with the same error for every row. */
     @SuppressWarnings("unchecked")
-    private R allFailed(ApiMessage part, Errors error) {
+    final R allFailed(ApiMessage part, Errors error) {
         return response(
                 0,
                 asked((Q) part).stream()

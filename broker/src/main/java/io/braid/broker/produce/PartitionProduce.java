@@ -24,6 +24,7 @@ final class PartitionProduce {
     private final ByteBuffer records;
     private final int sizeBytes;
     private final OptionalLong onlyAt;
+    private final boolean forwarded;
     private Uuid topicId = Uuid.ZERO_UUID;
     private int shardId = -1;
     private TopicRules.Settings settings;
@@ -33,7 +34,9 @@ final class PartitionProduce {
     private PartitionAppend append;
     private Optional<TransactionalWriter> writer = Optional.empty();
 
-    PartitionProduce(ProduceRequestData.PartitionProduceData sent) {
+    /** @param forwarded whether the request came through a gateway */
+    PartitionProduce(ProduceRequestData.PartitionProduceData sent, boolean forwarded) {
+        this.forwarded = forwarded;
         this.partition = sent.index();
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
@@ -93,6 +96,11 @@ final class PartitionProduce {
             badRecords = checked.badRecords();
             return;
         }
+        long baseOffset = BatchHeader.baseOffset(records, records.position());
+        if (baseOffset != 0 && !mayBeGatewayRetry()) {
+            refuse(Errors.INVALID_RECORD, "the batch has base offset " + baseOffset + "; send it with base offset 0");
+            return;
+        }
         if (!zstd && BatchHeader.compression(records, records.position()) == CompressionType.ZSTD.id) {
             refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce requests of version 7 or newer");
             return;
@@ -119,6 +127,14 @@ final class PartitionProduce {
         if (onlyAt.isPresent()) {
             append.onlyAt(onlyAt.getAsLong());
         }
+    }
+
+    /**
+     * A leader writes the base offset and its epoch into the request's own buffer. If that leader is also the gateway and loses the shard before the
+     * commit, it forwards the modified batch to the new leader.
+     */
+    private boolean mayBeGatewayRetry() {
+        return forwarded && BatchHeader.leaderEpoch(records, records.position()) >= 0;
     }
 
     /** Who writes the batch, if it is transactional and was not refused. */

@@ -8,6 +8,7 @@ import io.braid.broker.security.Caller;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -105,7 +106,7 @@ public final class ProduceHandler implements ApiHandler {
         Optional<CheckingQueue> queue = ctx.connection().get(CheckingQueue.class);
         if (!mustUnpack && (queue.isEmpty() || queue.get().idle())) {
             check(ctx, topics, allAcks);
-            append(ctx, topics, allAcks);
+            append(ctx, now, topics, allAcks);
             return;
         }
         CheckingQueue checking = queue.orElseGet(() -> {
@@ -113,7 +114,7 @@ public final class ProduceHandler implements ApiHandler {
             ctx.connection().put(made);
             return made;
         });
-        checking.check(() -> check(ctx, topics, allAcks), () -> append(ctx, topics, allAcks), e -> {
+        checking.check(() -> check(ctx, topics, allAcks), () -> append(ctx, now, topics, allAcks), e -> {
             LOG.error("event=produce_check_failed {}", ctx.connection(), e);
             topics.forEach(t -> t.partitions().forEach(p -> p.refuse(Errors.UNKNOWN_SERVER_ERROR, null)));
             answer(ctx, topics);
@@ -167,7 +168,7 @@ public final class ProduceHandler implements ApiHandler {
         Uuid id = topic.map(TopicImage::id).orElse(sent.topicId());
         List<PartitionProduce> partitions = new ArrayList<>(sent.partitionData().size());
         for (ProduceRequestData.PartitionProduceData data : sent.partitionData()) {
-            PartitionProduce p = new PartitionProduce(data);
+            PartitionProduce p = new PartitionProduce(data, ctx.isForwarded());
             if (error != Errors.NONE) {
                 p.refuse(error, message);
             } else if (data.index() < 0 || data.index() >= topic.get().partitionCount()) {
@@ -194,7 +195,7 @@ public final class ProduceHandler implements ApiHandler {
 
     // ---- appending
 
-    private void append(RequestContext ctx, List<TopicProduce> topics, boolean allAcks) {
+    private void append(RequestContext ctx, ClusterImage validated, List<TopicProduce> topics, boolean allAcks) {
         Map<Integer, List<PartitionAppend>> byShard = new LinkedHashMap<>();
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
@@ -229,8 +230,11 @@ public final class ProduceHandler implements ApiHandler {
             }
         };
         long deadlineMs = clockMs.getAsLong() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
-        byShard.forEach(
-                (shard, appends) -> shards.append(shard, new AppendTask(appends, allAcks, deadlineMs, writer, onDone)));
+        byShard.forEach((shard, appends) -> {
+            MetadataFence fence = MetadataFence.of(validated, shard, image);
+            appends.forEach(append -> append.fencedBy(fence));
+            shards.append(shard, new AppendTask(appends, allAcks, deadlineMs, writer, onDone));
+        });
     }
 
     private void count(List<TopicProduce> topics) {

@@ -115,21 +115,24 @@ final class AssignedShards {
             assignments.remove(id); // the next image tries again
             return;
         }
-        assignHost(host, now);
-        if (leads && (before == null || before.leaderEpoch() != now.leaderEpoch())) {
-            // An image that knows of the election knows of every deletion before it.
-            host.thread().submitSurely(nowMs -> host.deletions().deleteTopicsMissingIn(image, nowMs));
-        }
+        host.thread().submitSurely(nowMs -> {
+            int epochBefore = host.leaderEpoch();
+            assignHost(host, now, nowMs);
+            if (host.leaderEpoch() != epochBefore) {
+                // The image of an election shows every deletion before it, and every topic with data from earlier
+                // epochs. This must run before the first append of the new epoch, whose topic may be newer.
+                host.deletions().deleteTopicsMissingIn(image, nowMs);
+            }
+        });
         following.tell(before, now);
     }
 
-    private void assignHost(ShardHost host, ShardAssignment now) {
-        host.thread().submitSurely(nowMs -> {
-            host.assign(now, nowMs);
-            if (host.leaderEpoch() == now.leaderEpoch()) {
-                leading.put(host.shardId(), now.leaderEpoch());
-            }
-        });
+    /** Shard thread. */
+    private void assignHost(ShardHost host, ShardAssignment now, long nowMs) {
+        host.assign(now, nowMs);
+        if (host.leaderEpoch() == now.leaderEpoch()) {
+            leading.put(host.shardId(), now.leaderEpoch());
+        }
     }
 
     // ---- copies of logs
@@ -149,7 +152,7 @@ final class AssignedShards {
                 ShardHost opened = shards.open(shardId);
                 ShardAssignment assignment = assignments.get(shardId);
                 if (assignment != null) {
-                    assignHost(opened, assignment);
+                    opened.thread().submitSurely(nowMs -> assignHost(opened, assignment, nowMs));
                 }
             }
         }

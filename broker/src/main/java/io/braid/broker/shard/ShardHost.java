@@ -73,6 +73,7 @@ final class ShardHost implements Participation.Host {
 
     private boolean dirty;
     private boolean offline;
+    private volatile boolean appendDropped;
 
     ShardHost(int shardId, SharedLog log, ShardThread thread, Surroundings around) {
         this.shardId = shardId;
@@ -321,6 +322,11 @@ final class ShardHost implements Participation.Host {
         }
     }
 
+    /** An append was rejected because the shard thread's queue was full. Any thread. */
+    void onAppendDropped() {
+        appendDropped = true;
+    }
+
     @Override
     public void take(AppendTask task) {
         acks.add(task);
@@ -354,6 +360,10 @@ final class ShardHost implements Participation.Host {
         if (acks.pending().isEmpty()) {
             return;
         }
+        if (appendDropped) {
+            appendDropped = false;
+            replica.onBatchesDropped();
+        }
         List<PartitionAppend> batches = new ArrayList<>();
         for (AppendTask task : acks.pending()) {
             addThoseWelcome(task, batches);
@@ -369,6 +379,7 @@ final class ShardHost implements Participation.Host {
             task.fail(Errors.KAFKA_STORAGE_ERROR, "the log of shard " + shardId + " is offline");
         } else if (task.waitForCommit() && cutOff.lasts()) {
             task.fail(Errors.NETWORK_EXCEPTION, "this broker is cut off from the cluster");
+            replica.onBatchesDropped();
         } else {
             closed.admit(task.appends(), batches);
         }

@@ -127,11 +127,6 @@ public final class Shards implements AutoCloseable {
         open.tellAll((host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
     }
 
-    /** Ends the data of every topic that has data here but is not in the image, as after a deletion while we were away. */
-    public void deleteTopicsMissingIn(ClusterImage image) {
-        open.tellAll((host, nowMs) -> host.deletions().deleteTopicsMissingIn(image, nowMs));
-    }
-
     /** Stops the threads and closes every log cleanly. */
     @Override
     public void close() {
@@ -241,6 +236,7 @@ public final class Shards implements AutoCloseable {
         if (host == null) {
             refuse(task, Errors.NOT_LEADER_OR_FOLLOWER, null);
         } else if (!host.thread().submit(nowMs -> host.append(task, nowMs))) {
+            host.onAppendDropped();
             refuse(task, Errors.REQUEST_TIMED_OUT, "the shard's queue is full");
         }
     }

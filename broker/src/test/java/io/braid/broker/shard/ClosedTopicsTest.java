@@ -2,12 +2,15 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
+import io.braid.broker.transaction.Joined;
 import io.braid.controller.Command;
 import io.braid.image.ShardImage;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -58,7 +61,11 @@ class ClosedTopicsTest {
     }
 
     private Errors write() throws Exception {
-        CompletableFuture<PartitionAppend> done = brokers.append(TestBatches.plain(0, 1, 0));
+        return write(TestBatches.plain(0, 1, 0));
+    }
+
+    private Errors write(PartitionAppend batch) throws Exception {
+        CompletableFuture<PartitionAppend> done = brokers.append(batch);
         return done.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error();
     }
 
@@ -119,6 +126,53 @@ class ClosedTopicsTest {
         brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider(5));
         assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
         assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
+    }
+
+    @Test
+    void lateAttemptCannotReopenATopicThatALaterAttemptClosed() throws Exception {
+        assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
+        assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
+        brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider(5));
+        assertThat(write()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
+    void batchThatWaitsForTheCoordinatorIsRejectedAfterItsTopicWasDeleted() throws Exception {
+        CompletableFuture<Joined> joined = new CompletableFuture<>();
+        brokers.leader.onTransactions(join -> joined);
+        PartitionAppend batch = TestBatches.transactional(0, 0, 0, 1, 0).fencedBy(fence());
+        CompletableFuture<Errors> done = new CompletableFuture<>();
+        TransactionalWriter writer = new TransactionalWriter("t", TestBatches.PRODUCER, (short) 0, false);
+        brokers.leader.append(
+                brokers.shard,
+                new AppendTask(
+                        List.of(batch),
+                        false,
+                        Long.MAX_VALUE,
+                        Optional.of(writer),
+                        () -> done.complete(batch.error())));
+
+        assertThat(close(brokers.leader, decider(), ClosedTopicsTest::forLong)).isNotNegative();
+        brokers.controller.apply(new Command.DeleteTopics(List.of(Command.TopicRef.named("t"))));
+        assertThat(sweep()).isFalse();
+        joined.complete(new Joined(Errors.NONE, 1));
+
+        assertThat(done.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(brokers.partitions(brokers.leader)).isZero();
+    }
+
+    /** The next leader would delete the data of a topic that was created after its election. */
+    @Test
+    void formerLeaderRejectsABatchThatWasValidatedAfterTheElection() throws Exception {
+        MetadataFence before = fence();
+        brokers.elect(brokers.followerId());
+
+        assertThat(write(TestBatches.plain(0, 1, 0).fencedBy(before))).isEqualTo(Errors.NONE);
+        assertThat(write(TestBatches.plain(0, 1, 0).fencedBy(fence()))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    private MetadataFence fence() {
+        return MetadataFence.of(brokers.controller.image(), brokers.shard, brokers.controller::image);
     }
 
     @Test

@@ -26,6 +26,7 @@ public final class RequestContext {
     private final int sizeBytes;
     private final ReplySink sink;
     private final FrameLease frame;
+    private final boolean forwarded;
     private volatile long answeredNs;
     private volatile Object outcome; // null until answered
     private volatile Consumer<ApiMessage> onAnswer; // null if nobody wants to know
@@ -66,7 +67,18 @@ public final class RequestContext {
             ApiMessage body,
             int sizeBytes,
             ReplySink sink) {
-        this(connection, apiKey, apiVersion, 0, clientId, body, System.nanoTime(), sizeBytes, sink, FrameLease.NONE);
+        this(
+                connection,
+                apiKey,
+                apiVersion,
+                0,
+                clientId,
+                body,
+                System.nanoTime(),
+                sizeBytes,
+                sink,
+                FrameLease.NONE,
+                false);
     }
 
     /**
@@ -94,7 +106,8 @@ public final class RequestContext {
                 outer.receivedNs,
                 sizeBytes,
                 sink,
-                FrameLease.NONE);
+                FrameLease.NONE,
+                true);
     }
 
     RequestContext(
@@ -114,7 +127,8 @@ public final class RequestContext {
                 receivedNs,
                 sizeBytes,
                 sink,
-                frame);
+                frame,
+                false);
     }
 
     private RequestContext(
@@ -127,7 +141,9 @@ public final class RequestContext {
             long receivedNs,
             int sizeBytes,
             ReplySink sink,
-            FrameLease frame) {
+            FrameLease frame,
+            boolean forwarded) {
+        this.forwarded = forwarded;
         this.connection = connection;
         this.apiKey = apiKey;
         this.apiVersion = apiVersion;
@@ -138,6 +154,11 @@ public final class RequestContext {
         this.sizeBytes = sizeBytes;
         this.sink = sink;
         this.frame = frame;
+    }
+
+    /** Whether the request came {@link #within} another one. */
+    public boolean isForwarded() {
+        return forwarded;
     }
 
     public short apiKey() {

@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.broker.shard.replica.RefusedBatches.Admission;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import io.braid.log.table.PartitionTable;
@@ -121,20 +122,7 @@ final class BatchStaging {
         int known = producers.find(row, producerId);
         int firstSequence = BatchHeader.baseSequence(append.batch(), at);
         if (known < 0) {
-            // It may have been silent for long, or its topic was made again: it goes on where it is.
-            if (refused.mustWait(append)) {
-                outOfOrder(append, producerId, firstSequence, "while an earlier one, which was refused, is awaited");
-                return false;
-            }
-            if (refused.mayHaveBegunElsewhere(append)) {
-                // Not OUT_OF_ORDER_SEQUENCE_NUMBER: a client that has nothing else on its way would give up.
-                append.fail(
-                        Errors.NOT_ENOUGH_REPLICAS,
-                        "producer " + producerId + " sent sequence " + firstSequence
-                                + " first, soon after a change of leader: what comes before it is awaited");
-                return false;
-            }
-            return true;
+            return mayBeFirst(append, producerId, firstSequence);
         }
         short epoch = BatchHeader.producerEpoch(append.batch(), at);
         int records = BatchHeader.lastOffsetDelta(append.batch(), at) + 1;
@@ -160,6 +148,21 @@ final class BatchStaging {
                 outOfOrder(append, producerId, firstSequence, "after " + producers.lastSequence(known));
                 return false;
         }
+    }
+
+    private boolean mayBeFirst(PartitionAppend append, long producerId, int sequence) {
+        Admission admission = refused.admit(append);
+        if (admission == Admission.OUT_OF_ORDER) {
+            outOfOrder(append, producerId, sequence, "before it retried an earlier batch that was rejected");
+        } else if (admission == Admission.RETRY) {
+            // Clients retry this error with unchanged sequences. OUT_OF_ORDER_SEQUENCE_NUMBER on the oldest batch
+            // is fatal for librdkafka, and aborts a transaction.
+            append.fail(
+                    Errors.NOT_ENOUGH_REPLICAS,
+                    "producer " + producerId + " is unknown to this partition and sent sequence " + sequence
+                            + "; retry, starting with the oldest unacknowledged batch");
+        }
+        return admission == Admission.ACCEPT;
     }
 
     private void findEarlier(

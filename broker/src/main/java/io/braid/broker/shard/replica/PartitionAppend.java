@@ -29,6 +29,8 @@ public final class PartitionAppend {
     private int row = -1;
     private long onlyAt = ANYWHERE;
     private long end = -1;
+    /** Null for batches of internal topics, which are never deleted. */
+    private MetadataFence fence;
     /** Whether the error rests on what is not known to be committed. */
     private boolean provisional;
 
@@ -54,6 +56,20 @@ public final class PartitionAppend {
     /** Whether the batch may be appended where the partition ends. */
     boolean fits(long offset) {
         return onlyAt == ANYWHERE || onlyAt == offset;
+    }
+
+    /** Makes the append depend on the metadata against which the batch was validated. */
+    public PartitionAppend fencedBy(MetadataFence metadata) {
+        fence = metadata;
+        return this;
+    }
+
+    boolean isFenced(int leaderEpoch) {
+        return fence != null && fence.fences(leaderEpoch);
+    }
+
+    boolean isTopicDeleted() {
+        return fence != null && fence.isDeleted(topicId);
     }
 
     public Uuid topicId() {

@@ -7,81 +7,119 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Batches of producers unknown to their partition that were sent away for a reason that passes: too few replicas, no room, no lead yet.
+ * Decides which batch may be the first one that a partition accepts from a producer that it does not know.
  *
- * <p>A partition takes any first sequence of a producer that it does not know. But a client has several batches on their way, and when the
- * first is refused and the second is not, the first would come too late. So what lies behind a refused batch waits for it; clients send again
- * a batch that is out of order while one before it is under way. Bounded in size and time: beyond that, any sequence is taken.
+ * <p>Sequence 0 always may. Any other sequence is ambiguous. The producer may be continuing after its state expired or its topic was re-created. Or an
+ * earlier batch may have failed where this shard cannot see it: before the broker knew the topic, on another broker or in a gateway. Accepting the later
+ * batch would then make the earlier one out of order permanently (KAFKA-15591).
  *
- * <p>What a former leader sent away, or took and lost, is not known here. So for a while after a change of leader, a producer that the
- * partition does not know begins with sequence 0, or waits.
+ * <p>Only the producer knows which case applies, so the leader <em>probes</em> it by rejecting the batch with a retriable error. Producers retry in
+ * sequence order, so if the same batch is the next to arrive, no earlier one is outstanding. Forgetting a probe is safe: the leader probes again.
  *
  * <p>Owned by the shard thread.
  */
 final class RefusedBatches {
-    /** After twice as long at most nobody waits for a batch any more; clients give up on a batch after two minutes. */
+    /** An entry lives for one to two generations; by default, clients give up on a batch after two minutes. */
     static final long GENERATION_MS = 60_000;
 
-    /** Clients send again what a silent leader had after 30 s. */
+    /** Clients retry a request to a silent leader after 30 s. Until then a new leader accepts only sequence 0. */
     static final long AFTER_CHANGE_OF_LEADER_MS = 35_000;
 
-    private static final int MAX_ENTRIES = 10_000;
+    /** Per generation. Evicting entries to make room could starve every producer, so further batches are rejected without an entry. */
+    static final int MAX_ENTRIES = 10_000;
+
+    private static final long NOT_PROBED = -1;
+
+    /** The decision on a batch of an unknown producer. */
+    enum Admission {
+        ACCEPT,
+        /** The producer must retry, starting with its oldest unacknowledged batch. */
+        RETRY,
+        /** This shard rejected an earlier batch, which has not been retried yet. */
+        OUT_OF_ORDER
+    }
 
     private record Key(Uuid topicId, int partition, long producerId) {}
 
-    private record Refused(short epoch, int sequence) {}
+    /** The earliest rejected batch of a producer, and the round in which it was probed. */
+    private record Refused(short epoch, int sequence, long probeRound) {
+        static Refused of(PartitionAppend append, long probeRound) {
+            int at = append.batch().position();
+            return new Refused(
+                    BatchHeader.producerEpoch(append.batch(), at),
+                    BatchHeader.baseSequence(append.batch(), at),
+                    probeRound);
+        }
+
+        /** False if {@code other} is null. */
+        boolean isAfter(Refused other) {
+            return other != null && epoch == other.epoch && SequenceCheck.isShortlyAfter(sequence, other.sequence);
+        }
+    }
 
     private Map<Key, Refused> recent = new HashMap<>();
     private Map<Key, Refused> older = new HashMap<>();
     private long olderSinceMs;
+    private long probeRound;
     private boolean leaderChanged;
     private long leaderChangedMs;
 
-    /** Notes a batch that is sent away; {@code row} is that of its partition, -1 when it has none. */
+    /** Records a batch that was rejected with a retriable error; {@code row} is its partition's row, or -1. */
     void add(PartitionAppend append, int row, ProducerTable producers) {
-        int at = append.batch().position();
-        long producerId = BatchHeader.producerId(append.batch(), at);
-        if (producerId < 0 || recent.size() >= MAX_ENTRIES || (row >= 0 && producers.find(row, producerId) >= 0)) {
+        Key key = key(append);
+        if (key.producerId() < 0 || (row >= 0 && producers.find(row, key.producerId()) >= 0)) {
             return;
         }
-        Refused batch = new Refused(
-                BatchHeader.producerEpoch(append.batch(), at), BatchHeader.baseSequence(append.batch(), at));
-        Key key = key(append, producerId);
-        if (!isBehind(batch, find(key))) {
-            recent.put(key, batch);
+        Refused batch = Refused.of(append, NOT_PROBED);
+        if (!batch.isAfter(find(key))) {
+            put(key, batch);
         }
     }
 
-    /** Whether a batch of a producer that the partition does not know must wait for one before it. If not, nothing is kept of that producer. */
-    boolean mustWait(PartitionAppend append) {
-        if (recent.isEmpty() && older.isEmpty()) {
-            return false;
+    /** Decides on a batch of a producer that the partition does not know. */
+    Admission admit(PartitionAppend append) {
+        Key key = key(append);
+        Refused batch = Refused.of(append, probeRound);
+        Refused earliest = find(key);
+        if (batch.isAfter(earliest)) {
+            return earliest.probeRound() == NOT_PROBED ? Admission.OUT_OF_ORDER : Admission.RETRY;
         }
-        int at = append.batch().position();
-        Key key = key(append, BatchHeader.producerId(append.batch(), at));
-        Refused batch = new Refused(
-                BatchHeader.producerEpoch(append.batch(), at), BatchHeader.baseSequence(append.batch(), at));
-        if (isBehind(batch, find(key))) {
-            return true;
+        remove(key);
+        if (batch.sequence() == 0 || batch.equals(earliest)) {
+            return Admission.ACCEPT;
         }
-        recent.remove(key);
-        older.remove(key);
-        return false;
+        if (!leaderChanged) {
+            put(key, batch);
+        }
+        return Admission.RETRY;
     }
 
-    /** This replica leads in the place of another one, or of an earlier run. */
+    /** Invalidates all probes: retries may have failed without reaching this replica. */
+    void invalidateProbes() {
+        probeRound++;
+    }
+
+    /** This replica has replaced another leader, or an earlier run of itself. */
     void onChangeOfLeader(long nowMs) {
+        invalidateProbes();
         leaderChanged = true;
         leaderChangedMs = nowMs;
     }
 
-    /** Whether a former leader may have got what comes before a batch of a producer that the partition does not know. */
-    boolean mayHaveBegunElsewhere(PartitionAppend append) {
-        return leaderChanged
-                && BatchHeader.baseSequence(append.batch(), append.batch().position()) != 0;
+    /** Expires entries, also after the clock has been set back. */
+    void tick(long nowMs) {
+        if (leaderChanged && Math.abs(nowMs - leaderChangedMs) >= AFTER_CHANGE_OF_LEADER_MS) {
+            leaderChanged = false;
+        }
+        if (Math.abs(nowMs - olderSinceMs) >= GENERATION_MS) {
+            olderSinceMs = nowMs;
+            older = recent;
+            recent = new HashMap<>();
+        }
     }
 
-    private static Key key(PartitionAppend append, long producerId) {
+    private static Key key(PartitionAppend append) {
+        long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
         return new Key(append.topicId(), append.partition(), producerId);
     }
 
@@ -90,20 +128,15 @@ final class RefusedBatches {
         return found == null ? older.get(key) : found;
     }
 
-    private static boolean isBehind(Refused batch, Refused refused) {
-        return refused != null
-                && batch.epoch() == refused.epoch()
-                && SequenceCheck.isShortlyAfter(batch.sequence(), refused.sequence());
+    private void put(Key key, Refused batch) {
+        remove(key);
+        if (recent.size() < MAX_ENTRIES) {
+            recent.put(key, batch);
+        }
     }
 
-    void tick(long nowMs) {
-        if (leaderChanged && nowMs - leaderChangedMs >= AFTER_CHANGE_OF_LEADER_MS) {
-            leaderChanged = false;
-        }
-        if (nowMs - olderSinceMs >= GENERATION_MS) {
-            olderSinceMs = nowMs;
-            older = recent;
-            recent = new HashMap<>();
-        }
+    private void remove(Key key) {
+        recent.remove(key);
+        older.remove(key);
     }
 }

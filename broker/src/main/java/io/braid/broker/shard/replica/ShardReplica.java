@@ -175,12 +175,12 @@ public final class ShardReplica {
     }
 
     private void stage(PartitionAppend append) {
-        if (leader == null) {
+        if (leader == null || append.isFenced(leader.leaderEpoch())) {
             refuse(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
+        } else if (append.isTopicDeleted() || commit.isDying(append.topicId())) {
+            append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
         } else if (!leader.hasEnoughInSync(append.minInSyncReplicas())) {
             refuse(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append));
-        } else if (commit.isDying(append.topicId())) {
-            append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic is being deleted");
         } else if (append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
             append.fail(Errors.MESSAGE_TOO_LARGE, tooLarge(append));
         } else {
@@ -194,6 +194,11 @@ public final class ShardReplica {
         refused.add(append, row, store.producers());
         append.onLogStart(row < 0 ? 0 : store.partitions().logStartOffset(row));
         append.fail(error, message);
+    }
+
+    /** Batches for this shard were rejected without a call of {@link #refuse}. */
+    public void onBatchesDropped() {
+        refused.invalidateProbes();
     }
 
     private int rowOf(PartitionAppend append) {

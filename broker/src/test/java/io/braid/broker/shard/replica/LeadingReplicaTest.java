@@ -8,10 +8,14 @@ import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryType;
 import io.braid.protocol.AppendCondition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's rules, by hand and on a log in memory. Broker 1 leads. */
 class LeadingReplicaTest {
@@ -267,9 +271,10 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void producerThatIsNotKnownGoesOnWhereItIs() throws Exception {
+    void unknownProducerContinuesAtItsSequenceOnTheSecondAttempt() throws Exception {
         lead(5, 1);
         afterAWhile();
+        assertThat(send(5, 8)).containsOnly(Errors.NOT_ENOUGH_REPLICAS);
         PartitionAppend first = f.write(leader, TestBatches.sequenced(0, 5, 3, 1));
         PartitionAppend next = f.write(leader, TestBatches.sequenced(0, 8, 3, 1));
         PartitionAppend neverHere = f.write(leader, TestBatches.sequenced(0, 2, 3, 1));
@@ -288,7 +293,7 @@ class LeadingReplicaTest {
         afterAWhile();
         PartitionAppend refused = f.write(leader, TestBatches.sequenced(0, 0, 3, 2));
         PartitionAppend tooEarly = f.write(leader, TestBatches.sequenced(0, 3, 3, 1));
-        PartitionAppend elsewhere = f.write(leader, TestBatches.sequenced(1, 3, 3, 1));
+        PartitionAppend elsewhere = f.write(leader, TestBatches.sequenced(1, 0, 3, 1));
         PartitionAppend again = f.write(leader, TestBatches.sequenced(0, 0, 3, 1));
         PartitionAppend next = f.write(leader, TestBatches.sequenced(0, 3, 3, 1));
 
@@ -313,6 +318,69 @@ class LeadingReplicaTest {
         assertThat(again.baseOffset()).isEqualTo(3);
     }
 
+    /** The first batch failed before it reached the shard. Its sequence is not 0 if the topic was re-created. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 57, Integer.MAX_VALUE - 1})
+    void laterBatchesNeverOvertakeAFirstBatchThatTheShardHasNotSeen(int first) throws Exception {
+        lead(5, 1);
+        afterAWhile();
+        f.write(leader, TestBatches.plain(0, 1, 0));
+        int second = SequenceCheck.next(first, 3);
+        int third = SequenceCheck.next(first, 6);
+
+        assertThat(send(second, third)).containsOnly(Errors.NOT_ENOUGH_REPLICAS);
+        if (first != 0) {
+            assertThat(send(first, second, third)).containsOnly(Errors.NOT_ENOUGH_REPLICAS);
+        }
+        assertThat(send(first, second, third)).containsOnly(Errors.NONE);
+        assertThat(store.partitions().nextOffset(leader.find(TestBatches.TOPIC, 0)))
+                .isEqualTo(10);
+    }
+
+    @Test
+    void retryProvesNothingAfterBatchesWereDroppedOrTheLeaderChanged() throws Exception {
+        lead(5, 1);
+        afterAWhile();
+        send(3);
+        leader.onBatchesDropped();
+        assertThat(send(3)).containsExactly(Errors.NOT_ENOUGH_REPLICAS);
+
+        lead(6, 1);
+        assertThat(send(3, 3)).containsOnly(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(send(0, 3)).containsOnly(Errors.NONE);
+    }
+
+    @Test
+    void morePartitionsThanProbesAreAllAcceptedEventually() throws Exception {
+        lead(5, 1);
+        afterAWhile();
+        List<Integer> waiting =
+                IntStream.range(0, RefusedBatches.MAX_ENTRIES + 100).boxed().toList();
+        List<Integer> waitingAfterRound = new ArrayList<>();
+        for (int round = 0; round < 3; round++) {
+            List<PartitionAppend> batches = waiting.stream()
+                    .map(partition -> TestBatches.sequenced(partition, 3, 1, 1))
+                    .toList();
+            leader.append(batches, f.nowMs);
+            waiting = batches.stream()
+                    .filter(batch -> batch.error() != Errors.NONE)
+                    .map(PartitionAppend::partition)
+                    .toList();
+            waitingAfterRound.add(waiting.size());
+        }
+
+        assertThat(waitingAfterRound).containsExactly(RefusedBatches.MAX_ENTRIES + 100, 100, 0);
+    }
+
+    /** Sends batches of three records to partition 0, and returns their errors. */
+    private List<Errors> send(int... sequences) throws Exception {
+        List<Errors> errors = new ArrayList<>();
+        for (int sequence : sequences) {
+            errors.add(f.write(leader, TestBatches.sequenced(0, sequence, 3, 1)).error());
+        }
+        return errors;
+    }
+
     private void afterAWhile() throws Exception {
         f.nowMs += RefusedBatches.AFTER_CHANGE_OF_LEADER_MS;
         leader.tick(f.nowMs);
@@ -328,11 +396,10 @@ class LeadingReplicaTest {
             f.nowMs += RefusedBatches.GENERATION_MS;
             leader.tick(f.nowMs);
         }
-        PartitionAppend late = f.write(leader, TestBatches.sequenced(0, 3, 3, 1));
 
         assertThat(beforeTheLead.error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         assertThat(early.error()).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(late.error()).isEqualTo(Errors.NONE);
+        assertThat(send(3, 3)).containsExactly(Errors.NOT_ENOUGH_REPLICAS, Errors.NONE);
     }
 
     @Test

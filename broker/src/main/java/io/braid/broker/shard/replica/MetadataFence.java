@@ -1,0 +1,36 @@
+package io.braid.broker.shard.replica;
+
+import io.braid.image.ClusterImage;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The metadata against which a request's batches for one shard were validated. A batch can wait between validation and append, for example for a
+ * decompression thread, an election or the transaction coordinator. The leader therefore checks this fence immediately before it appends.
+ *
+ * <p>Immutable.
+ *
+ * @param version of the image that the validation used
+ * @param leaderEpoch of the shard in that image
+ * @param newest supplies this broker's newest image; never blocks
+ */
+public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage> newest) {
+    public static MetadataFence of(ClusterImage validated, int shardId, Supplier<ClusterImage> newest) {
+        return new MetadataFence(
+                validated.version(), validated.shard(shardId).orElseThrow().leaderEpoch(), newest);
+    }
+
+    /**
+     * Whether the validation already knew of a later leader epoch. The leader of that epoch deletes the data of every topic that is missing from the
+     * image of its election, so an earlier epoch must not receive batches of topics that may be newer than that image.
+     */
+    boolean fences(int epoch) {
+        return epoch < leaderEpoch;
+    }
+
+    /** Whether a topic that existed at validation has been deleted since. */
+    boolean isDeleted(Uuid topicId) {
+        ClusterImage image = newest.get();
+        return image.version() != version && image.topic(topicId).isEmpty();
+    }
+}
