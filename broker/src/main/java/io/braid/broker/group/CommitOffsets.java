@@ -138,7 +138,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                         partition.committedOffset(),
                         partition.committedLeaderEpoch(),
                         Objects.requireNonNullElse(partition.committedMetadata(), ""),
-                        turn.nowMs(),
+                        CommitOrder.ofPlainCommit(turn, groupId(), topic, partition.partitionIndex()),
                         expireMs)));
     }
 }

@@ -128,7 +128,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                         partition.committedOffset(),
                         partition.committedLeaderEpoch(),
                         Objects.requireNonNullElse(partition.committedMetadata(), ""),
-                        turn.nowMs(),
+                        CommitOrder.ofPendingCommit(turn, groupId(), topic, partition.partitionIndex()),
                         CommittedOffset.NO_EXPIRY)));
     }
 }

@@ -2,9 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.TransactionEnd;
-import io.braid.image.TopicImage;
 import java.util.Objects;
-import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A transaction was committed or aborted: so are the offsets that groups of this partition have pending for its producer. */
@@ -29,27 +27,23 @@ record EndOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupReque
     public void decide(Turn turn) {
         turn.onTransactionEnded(end);
         for (OffsetPending pending : turn.state().pending().of(end.producerId(), end.stamp())) {
-            if (end.commit() && isWanted(turn, pending)) {
+            if (end.commit()
+                    && turn.image().topic(pending.topicId()).isPresent()
+                    && !CommitOrder.isSuperseded(turn, pending)) {
                 GroupOffsets offsets = turn.state().offsets(pending.groupId());
                 if (offsets != null && !offsets.has(pending.topic(), pending.topicId())) {
                     turn.removeOffsets(pending.groupId(), pending.topic()); // of a topic that had the name before
                 }
                 turn.write(new OffsetCommitted(
-                        pending.groupId(), pending.topic(), pending.topicId(), pending.partition(), pending.offset()));
+                        pending.groupId(),
+                        pending.topic(),
+                        pending.topicId(),
+                        pending.partition(),
+                        CommitOrder.onCommit(turn, pending)));
             }
             turn.write(
                     new OffsetSettled(pending.groupId(), pending.producerId(), pending.topic(), pending.partition()));
         }
         turn.answer(reply, Errors.NONE);
-    }
-
-    /** Not for a topic that is gone, nor over an offset that was committed later than this one. */
-    private static boolean isWanted(Turn turn, OffsetPending pending) {
-        Optional<TopicImage> topic = turn.image().topic(pending.topicId());
-        GroupOffsets offsets = turn.state().offsets(pending.groupId());
-        CommittedOffset known =
-                offsets == null ? null : offsets.get(pending.topic(), pending.topicId(), pending.partition());
-        return topic.isPresent()
-                && (known == null || known.commitMs() <= pending.offset().commitMs());
     }
 }

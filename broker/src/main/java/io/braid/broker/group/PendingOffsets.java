@@ -11,7 +11,12 @@ import org.apache.kafka.common.Uuid;
 
 /** Offsets that producers have committed in transactions that are open, by producer and group. Owned by the core's thread. */
 final class PendingOffsets {
+    private static final long NONE = Long.MIN_VALUE;
+
     private final Map<Long, OfProducer> byProducer = new LinkedHashMap<>();
+    /** The same offsets, indexed by group and then by producer. */
+    private final Map<String, Map<Long, GroupOffsets>> byGroup = new LinkedHashMap<>();
+
     private int size;
 
     private static final class OfProducer {
@@ -24,9 +29,9 @@ final class PendingOffsets {
         OfProducer producer = byProducer.computeIfAbsent(record.producerId(), id -> new OfProducer());
         producer.epoch = record.producerEpoch();
         producer.stamp = record.stamp();
-        size += producer.byGroup
-                .computeIfAbsent(record.groupId(), id -> new GroupOffsets())
-                .put(record.topic(), record.topicId(), record.partition(), record.offset());
+        GroupOffsets offsets = producer.byGroup.computeIfAbsent(record.groupId(), id -> new GroupOffsets());
+        byGroup.computeIfAbsent(record.groupId(), id -> new LinkedHashMap<>()).put(record.producerId(), offsets);
+        size += offsets.put(record.topic(), record.topicId(), record.partition(), record.offset());
     }
 
     void apply(OffsetSettled record) {
@@ -38,6 +43,11 @@ final class PendingOffsets {
         size--;
         if (offsets.isEmpty()) {
             producer.byGroup.remove(record.groupId());
+            Map<Long, GroupOffsets> producers = byGroup.get(record.groupId());
+            producers.remove(record.producerId());
+            if (producers.isEmpty()) {
+                byGroup.remove(record.groupId());
+            }
         }
         if (producer.byGroup.isEmpty()) {
             byProducer.remove(record.producerId());
@@ -50,27 +60,39 @@ final class PendingOffsets {
 
     /** Groups that have some. */
     Set<String> groupIds() {
-        Set<String> ids = new TreeSet<>();
-        byProducer.values().forEach(producer -> ids.addAll(producer.byGroup.keySet()));
-        return ids;
+        return new TreeSet<>(byGroup.keySet());
     }
 
     boolean has(String groupId) {
-        return size > 0 && byProducer.values().stream().anyMatch(producer -> producer.byGroup.containsKey(groupId));
+        return byGroup.containsKey(groupId);
     }
 
     /** Whether an open transaction may change the group's offset of the partition. */
     boolean has(String groupId, String topic, Uuid topicId, int partition) {
-        if (size == 0) {
-            return false;
-        }
-        for (OfProducer producer : byProducer.values()) {
-            GroupOffsets offsets = producer.byGroup.get(groupId);
-            if (offsets != null && offsets.get(topic, topicId, partition) != null) {
-                return true;
+        return latestCommitMs(groupId, topic, topicId, partition) != NONE;
+    }
+
+    /** Returns the greatest commit time among the group's pending offsets for the partition, or {@link Long#MIN_VALUE}. */
+    long latestCommitMs(String groupId, String topic, Uuid topicId, int partition) {
+        long latestMs = NONE;
+        for (GroupOffsets offsets : ofGroup(groupId).values()) {
+            CommittedOffset offset = offsets.get(topic, topicId, partition);
+            if (offset != null) {
+                latestMs = Math.max(latestMs, offset.commitMs());
             }
         }
-        return false;
+        return latestMs;
+    }
+
+    /** Returns whether another producer has a pending offset for the same group and partition. */
+    boolean hasCompetitor(OffsetPending pending) {
+        return ofGroup(pending.groupId()).entrySet().stream()
+                .anyMatch(other -> other.getKey() != pending.producerId()
+                        && other.getValue().get(pending.topic(), pending.topicId(), pending.partition()) != null);
+    }
+
+    private Map<Long, GroupOffsets> ofGroup(String groupId) {
+        return byGroup.getOrDefault(groupId, Map.of());
     }
 
     /** What a producer has pending in a transaction up to that stamp. */

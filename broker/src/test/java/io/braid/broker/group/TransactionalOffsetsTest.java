@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.controller.Command;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -116,13 +119,74 @@ class TransactionalOffsetsTest {
         assertThat(CoreDriver.stateOf(driver.core)).isEmpty();
     }
 
+    @Test
+    void aTransactionsOffsetAppliesWhenTheNewCoordinatorsClockIsBehind() {
+        driver.commit("g", "", -1, "t", 0, 5);
+        failOver(-120_000, false);
+
+        commit("g", "", -1, 0, 7, 1);
+        end(true, 1);
+
+        assertThat(driver.committed("g", "t", 0)).isEqualTo(7);
+        assertThat(CoreDriver.stateOf(driver.core))
+                .as("the commit time returns to the coordinator's clock")
+                .singleElement()
+                .matches(record -> ((OffsetCommitted) record).offset().commitMs() == driver.nowMs);
+    }
+
+    /** Compares the core with Kafka's rule: of all commits that took effect, the one that was written last wins. */
+    @Test
+    void logOrderDecidesAcrossClockChangesReloadsAndRewrites() {
+        Random random = new Random(1);
+        Map<Long, Long> pending = new HashMap<>();
+        long expected = -1;
+        for (long position = 1; position <= 3000; position++) {
+            long producer = random.nextInt(3);
+            switch (random.nextInt(6)) {
+                case 0 -> failOver(random.nextInt(2001) - 1000, random.nextBoolean());
+                case 1 -> {
+                    driver.commit("g", "", -1, "t", 0, position);
+                    expected = position;
+                }
+                case 2, 3 -> {
+                    assertThat(commit(producer, "g", "", -1, 0, position, position))
+                            .isEqualTo(Errors.NONE);
+                    pending.put(producer, position);
+                }
+                default -> {
+                    boolean commit = random.nextInt(4) > 0;
+                    end(producer, commit, position);
+                    Long offset = pending.remove(producer);
+                    expected = commit && offset != null ? Math.max(expected, offset) : expected;
+                }
+            }
+            assertThat(driver.committed("g", "t", 0)).as("step " + position).isEqualTo(expected);
+        }
+    }
+
+    /** Loads a new coordinator with a different clock, optionally from a rewritten log. */
+    private void failOver(long clockOffsetMs, boolean rewrite) {
+        if (rewrite) {
+            List<GroupRecord> state = CoreDriver.stateOf(driver.core);
+            driver.log.clear();
+            driver.log.addAll(state);
+        }
+        driver.nowMs += clockOffsetMs;
+        driver.restart();
+    }
+
     private Errors commit(String group, String member, int generation, int partition, long offset, long stamp) {
+        return commit(PRODUCER, group, member, generation, partition, offset, stamp);
+    }
+
+    private Errors commit(
+            long producer, String group, String member, int generation, int partition, long offset, long stamp) {
         TxnOffsetCommitRequestData request = new TxnOffsetCommitRequestData()
                 .setTransactionalId("x")
                 .setGroupId(group)
                 .setMemberId(member)
                 .setGenerationIdOrMemberEpoch(generation)
-                .setProducerId(PRODUCER)
+                .setProducerId(producer)
                 .setProducerEpoch((short) 0)
                 .setTopics(List.of(new TxnOffsetCommitRequestTopic()
                         .setName("t")
@@ -137,8 +201,12 @@ class TransactionalOffsetsTest {
     }
 
     private void end(boolean commit, long stamp) {
+        end(PRODUCER, commit, stamp);
+    }
+
+    private void end(long producer, boolean commit, long stamp) {
         Errors error = driver.ask((Reply<Errors> reply) ->
-                        new EndOffsets(new TransactionEnd(PRODUCER, (short) 0, commit, stamp), reply))
+                        new EndOffsets(new TransactionEnd(producer, (short) 0, commit, stamp), reply))
                 .answer;
         assertThat(error).isEqualTo(Errors.NONE);
     }

@@ -1,0 +1,50 @@
+package io.braid.broker.group;
+
+import io.braid.image.TopicImage;
+
+/**
+ * Orders a group's commits for one partition by log position. When a transaction commits, its offset takes effect unless the group
+ * has an offset that was written later.
+ *
+ * <p>The order is stored in {@link CommittedOffset#commitMs}, which acts as a logical clock: a commit gets the current time, raised
+ * above the time of every commit that it competes with. Unlike record offsets, these values do not change when the coordinator
+ * rewrites its log. Stateless.
+ */
+final class CommitOrder {
+    private CommitOrder() {}
+
+    /** Returns the time for a commit outside a transaction, which follows all pending offsets. */
+    static long ofPlainCommit(Turn turn, String groupId, TopicImage topic, int partition) {
+        long latestMs = turn.state().pending().latestCommitMs(groupId, topic.name(), topic.id(), partition);
+        return Math.max(turn.nowMs(), latestMs + 1);
+    }
+
+    /** Returns the time for a commit in a transaction, which also follows the committed offset. */
+    static long ofPendingCommit(Turn turn, String groupId, TopicImage topic, int partition) {
+        GroupOffsets offsets = turn.state().offsets(groupId);
+        CommittedOffset current = offsets == null ? null : offsets.get(topic.name(), topic.id(), partition);
+        long commitMs = ofPlainCommit(turn, groupId, topic, partition);
+        return current == null ? commitMs : Math.max(commitMs, current.commitMs());
+    }
+
+    /** Returns whether the group's committed offset was written after the pending one. */
+    static boolean isSuperseded(Turn turn, OffsetPending pending) {
+        GroupOffsets offsets = turn.state().offsets(pending.groupId());
+        CommittedOffset current =
+                offsets == null ? null : offsets.get(pending.topic(), pending.topicId(), pending.partition());
+        return current != null && current.commitMs() > pending.offset().commitMs();
+    }
+
+    /**
+     * Returns the offset to store when its transaction commits. A time in the future is reset if no other transaction competes with
+     * it; otherwise a clock that was once far ahead would keep the offset from expiring.
+     */
+    static CommittedOffset onCommit(Turn turn, OffsetPending pending) {
+        CommittedOffset offset = pending.offset();
+        if (offset.commitMs() <= turn.nowMs() || turn.state().pending().hasCompetitor(pending)) {
+            return offset;
+        }
+        return new CommittedOffset(
+                offset.offset(), offset.leaderEpoch(), offset.metadata(), turn.nowMs(), offset.expireMs());
+    }
+}
