@@ -14,8 +14,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -36,8 +38,8 @@ public final class Participation implements ProducerJoins.Outcome {
     private final ShardReplica replica;
     private final TransactionJoins coordinator;
     private final ProducerJoins joins;
-    /** Of producers whose end is in the log, but not known to be on enough replicas: how many those are. */
-    private final Map<Long, Integer> unsafeEnds = new HashMap<>();
+    /** The topics, by producer, whose markers are in the log but not yet known to be on enough replicas. */
+    private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
 
     /** The shard, as it is here. Everything but {@link #submit} is called on its thread. */
     public interface Host {
@@ -188,8 +190,9 @@ public final class Participation implements ProducerJoins.Outcome {
         }
         int[] rows = partitionRows.toIntArray();
         Arrays.sort(rows);
-        int wanted = Math.max(greatest(rows, minInSyncReplicas), unsafeEnds.getOrDefault(end.producerId(), 0));
-        if (!replica.hasEnoughInSync(wanted)) {
+        Set<Uuid> topics = topicsOf(rows);
+        topics.addAll(unsafeEnds.getOrDefault(end.producerId(), Set.of()));
+        if (!hasEnoughInSync(topics, minInSyncReplicas)) {
             answer.accept(Errors.NOT_ENOUGH_REPLICAS);
             return;
         }
@@ -202,8 +205,9 @@ public final class Participation implements ProducerJoins.Outcome {
                         nowMs);
                 host.onControlEntry();
             }
-            unsafeEnds.put(end.producerId(), wanted);
-            host.whenCommitted(log.nextLsn(), error -> answer.accept(outcome(error, end.producerId(), wanted)));
+            unsafeEnds.put(end.producerId(), topics);
+            host.whenCommitted(
+                    log.nextLsn(), error -> answer.accept(outcome(error, end.producerId(), topics, minInSyncReplicas)));
         } catch (LogFullException e) {
             answer.accept(Errors.KAFKA_STORAGE_ERROR);
         } catch (IOException | RuntimeException e) {
@@ -212,25 +216,34 @@ public final class Participation implements ProducerJoins.Outcome {
         }
     }
 
-    private int greatest(int[] rows, ToIntFunction<Uuid> minInSyncReplicas) {
-        int greatest = 0;
+    private Set<Uuid> topicsOf(int[] rows) {
+        Set<Uuid> topics = new HashSet<>();
         Uuid last = Uuid.ZERO_UUID;
         for (int row : rows) { // partitions of a topic mostly lie side by side
             long msb = log.partitions().topicIdMsb(row);
             long lsb = log.partitions().topicIdLsb(row);
             if (last.getMostSignificantBits() != msb || last.getLeastSignificantBits() != lsb) {
                 last = new Uuid(msb, lsb);
-                greatest = Math.max(greatest, minInSyncReplicas.applyAsInt(last));
+                topics.add(last);
             }
         }
-        return greatest;
+        return topics;
     }
 
-    private Errors outcome(Errors error, long producerId, int wanted) {
+    /** Reads the current settings, so that lowering {@code min.insync.replicas} or deleting a topic releases a waiting transaction. */
+    private boolean hasEnoughInSync(Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
+        int required = 0;
+        for (Uuid topic : topics) {
+            required = Math.max(required, minInSyncReplicas.applyAsInt(topic));
+        }
+        return replica.hasEnoughInSync(required);
+    }
+
+    private Errors outcome(Errors error, long producerId, Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
         if (error != Errors.NONE) {
             return error;
         }
-        if (!replica.hasEnoughInSync(wanted)) {
+        if (!hasEnoughInSync(topics, minInSyncReplicas)) {
             return Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
         }
         unsafeEnds.remove(producerId);

@@ -17,11 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 class SafeEndsTest {
     private TwoBrokers brokers;
     private ShardTransactions transactions;
+    private volatile int minInSyncReplicas = 2;
 
     @BeforeEach
     void openOne(@TempDir Path dir) throws Exception {
         brokers = new TwoBrokers(dir);
-        transactions = new ShardTransactions(brokers.leader, topic -> 2);
+        transactions = new ShardTransactions(brokers.leader, topic -> minInSyncReplicas);
         brokers.replicateUntil(brokers.append(TestBatches.transactional(0, 0, 0, 3, 2)));
     }
 
@@ -72,6 +73,18 @@ class SafeEndsTest {
         CompletableFuture<Errors> answer = end();
         brokers.replicateUntil(answer);
         assertThat(of(answer)).isEqualTo(Errors.NONE);
+        assertThat(endOffset()).isEqualTo(4);
+    }
+
+    @Test
+    void loweringMinInSyncReplicasReleasesAMarkerThatOnlyTheLeaderHas() throws Exception {
+        CompletableFuture<Errors> alone = end();
+        brokers.awaitInSync(1);
+        assertThat(of(alone)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+
+        minInSyncReplicas = 1;
+
+        assertThat(of(end())).isEqualTo(Errors.NONE);
         assertThat(endOffset()).isEqualTo(4);
     }
 }
