@@ -34,6 +34,8 @@ record AddParticipants(
             turn.answer(reply, error);
         } else if (state.status().isEnding()) {
             turn.awaitEnd(this);
+        } else if (participants.stream().anyMatch(state::hasDeferredMarker)) {
+            turn.answer(reply, Errors.CONCURRENT_TRANSACTIONS);
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean all = open && participants.stream().allMatch(state.participants()::contains);

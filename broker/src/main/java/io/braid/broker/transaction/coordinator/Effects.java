@@ -21,6 +21,9 @@ interface Effects {
 
     Reply<Order> ending();
 
+    /** Reports that a transaction completed without these participants; see {@link DeferredMarker}. */
+    Reply<Order> deferred();
+
     /** The transaction of this id was aborted because it was open for longer than its time-out. */
     Reply<String> timedOut();
 

@@ -59,7 +59,12 @@ record EndTransaction(
             turn.fail(reply, Errors.INVALID_TXN_STATE);
         } else if (state.producerEpoch() > TransactionState.LAST_EPOCH
                 && state.nextProducerId() == TransactionState.NO_PRODUCER) {
-            turn.fail(reply, Errors.PRODUCER_FENCED); // that epoch is nobody's
+            // The coordinator's abort used up the last epoch, so the producer needs a new id.
+            if (epochs && producer.epoch() == state.lastEpoch()) {
+                endNothing(turn, state);
+            } else {
+                turn.fail(reply, Errors.PRODUCER_FENCED);
+            }
         } else {
             answer(turn, state);
         }
@@ -86,7 +91,7 @@ record EndTransaction(
             turn.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
             return;
         }
-        short epoch = state.producerEpoch();
+        short epoch = (short) Math.min(state.producerEpoch(), TransactionState.LAST_EPOCH);
         TransactionState ending = state.ending(
                 commit,
                 epochs ? (short) (epoch + 1) : epoch,

@@ -41,6 +41,6 @@ final class IdExpiry {
     private boolean isExpired(TransactionState state, long nowMs) {
         boolean idle =
                 state.status() != TransactionStatus.ONGOING && !state.status().isEnding();
-        return idle && nowMs - state.updatedMs() >= config.idExpirationMs();
+        return idle && state.deferred().isEmpty() && nowMs - state.updatedMs() >= config.idExpirationMs();
     }
 }

@@ -56,8 +56,10 @@ record InitProducer(
         }
         long id = as.get().id();
         short epoch = as.get().epoch();
-        boolean current = id == state.producerId() && epoch == state.producerEpoch();
+        boolean current = as.get().check(state) == Errors.NONE;
+        // An open transaction shows that the producer uses the current epoch, so a delayed retry must not abort it.
         boolean former = epoch == state.lastEpoch()
+                && state.status() != TransactionStatus.ONGOING
                 && (id == state.producerId()
                         || (id == state.previousProducerId() && epoch >= TransactionState.LAST_EPOCH));
         return !current && !former;
@@ -76,9 +78,9 @@ record InitProducer(
 
     private void renew(TransactionTurn turn, TransactionState state) {
         boolean current = as.isEmpty() || as.get().epoch() == state.producerEpoch();
-        short former = as.isPresent() ? state.producerEpoch() : TransactionState.NO_EPOCH;
-        if (!current && !state.isExhausted()) {
-            answer(turn, state); // it missed the answer
+        short former = as.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
+        if (!current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
+            answer(turn, state); // the producer missed a response, or its transaction timed out
         } else if (!state.isExhausted()) {
             give(turn, state.renewed(former, timeoutMs, turn.nowMs()));
         } else if (hasFreshId(turn)) {

@@ -34,6 +34,8 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
             turn.answer(reply, Joined.failed(error));
         } else if (state.status().isEnding()) {
             turn.awaitEnd(this);
+        } else if (state.hasDeferredMarker(join.participant())) {
+            turn.answer(reply, Joined.failed(Errors.CONCURRENT_TRANSACTIONS));
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean known = open && state.participants().contains(join.participant());

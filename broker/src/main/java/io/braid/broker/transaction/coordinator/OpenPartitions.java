@@ -32,13 +32,18 @@ final class OpenPartitions {
         this.peers = peers;
     }
 
-    /** Fails with COORDINATOR_NOT_AVAILABLE, to be tried again, when a shard has no leader or does not answer. */
+    /**
+     * Omits the partitions of shards that have no leader or whose leader is unreachable. Fails with the retriable
+     * COORDINATOR_NOT_AVAILABLE only if a broker responds that leadership has moved.
+     */
     CompletableFuture<List<OpenPartition>> of(TransactionState state) {
         ClusterImage now = image.get();
         Map<Integer, List<Integer>> byLeader = new TreeMap<>();
         for (int id : state.participants().shards()) {
             int leader = now.shard(id).map(ShardImage::leader).orElse(ShardImage.NO_LEADER);
-            byLeader.computeIfAbsent(leader, any -> new ArrayList<>()).add(id);
+            if (leader != ShardImage.NO_LEADER) {
+                byLeader.computeIfAbsent(leader, any -> new ArrayList<>()).add(id);
+            }
         }
         List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>();
         byLeader.forEach((leader, shards) -> answers.add(ask(leader, now.clusterId(), state.producerId(), shards)));
@@ -60,7 +65,10 @@ final class OpenPartitions {
                         ReplicationApis.OPEN_PARTITIONS,
                         new OpenPartitionsRequest(clusterId, producerId, shards),
                         TIMEOUT)
-                .thenApply(answer -> {
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        return List.of();
+                    }
                     OpenPartitionsResponse response = (OpenPartitionsResponse) answer;
                     if (response.error() != Errors.NONE) {
                         throw response.error().exception();

@@ -2,6 +2,9 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.transaction.Participant;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -15,6 +18,9 @@ import java.util.Set;
 final class OpenTransaction {
     /** So long a request waits for the transaction before it. */
     static final long PATIENCE_MS = 2000;
+
+    /** How long a transaction waits for shards without a leader before it completes with {@link DeferredMarker}s. */
+    static final long DEFER_AFTER_MS = 10_000;
 
     private static final long FIRST_RETRY_MS = 100;
     private static final long LONGEST_RETRY_MS = 2000;
@@ -30,6 +36,8 @@ final class OpenTransaction {
 
     private long retryAtMs = DeadlineHeap.NEVER;
     private long retryMs = FIRST_RETRY_MS;
+    private long deferAtMs = DeadlineHeap.NEVER;
+    private long latestTimeoutMs = DeadlineHeap.NEVER;
 
     OpenTransaction(long stamp) {
         this.stamp = stamp;
@@ -37,6 +45,15 @@ final class OpenTransaction {
 
     long stamp() {
         return stamp;
+    }
+
+    /** Limits the timeout of a transaction that started under a coordinator whose clock was ahead. */
+    void timeOutBy(long deadlineMs) {
+        latestTimeoutMs = deadlineMs;
+    }
+
+    long latestTimeoutMs() {
+        return latestTimeoutMs;
     }
 
     // ---- who waits for the end
@@ -59,8 +76,9 @@ final class OpenTransaction {
 
     // ---- participants that are told of the end
 
-    void tell(Collection<Participant> participants) {
+    void tell(Collection<Participant> participants, long nowMs) {
         left.addAll(participants);
+        deferAtMs = nowMs + DEFER_AFTER_MS;
     }
 
     /** Some have answered; the others are told again after a while. */
@@ -80,6 +98,21 @@ final class OpenTransaction {
 
     boolean allHaveEnded() {
         return left.isEmpty();
+    }
+
+    /** Returns the remaining participants if they are overdue and all of them are shards without a leader; otherwise none. */
+    List<Participant> deferrable(ClusterImage image, long nowMs) {
+        boolean defer = nowMs >= deferAtMs
+                && image.metadataVersion() >= MetadataVersion.DEFERRED_MARKERS
+                && left.stream().allMatch(participant -> isLeaderlessShard(participant, image));
+        return defer ? List.copyOf(left) : List.of();
+    }
+
+    private static boolean isLeaderlessShard(Participant participant, ClusterImage image) {
+        return participant.kind() == Participant.Kind.SHARD
+                && image.shard(participant.id())
+                        .filter(shard -> shard.leader() == ShardImage.NO_LEADER)
+                        .isPresent();
     }
 
     /** Takes out those that are to be told again now. */

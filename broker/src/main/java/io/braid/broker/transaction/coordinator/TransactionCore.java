@@ -20,6 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
  * the partition's shard.
  */
 final class TransactionCore implements CoordinatorCore<TransactionRecord, TransactionRequest> {
+    private static final long DEFERRED_RETRY_MS = 1000;
+
     private final TransactionConfig config;
     private final Effects effects;
     private final LongSupplier stamps;
@@ -66,8 +68,10 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
             TransactionState state = states.get(id).orElseThrow();
             if (state.status().isEnding()) {
                 List<Participant> all = state.participants().toList();
-                open(id).tell(all);
+                open(id).tell(all, lastMs);
                 open(id).answered(List.of(), all, lastMs);
+            } else if (state.status() == TransactionStatus.ONGOING && state.startedMs() > lastMs) {
+                open(id).timeOutBy(lastMs + state.timeoutMs());
             }
             reschedule(id);
         }
@@ -112,9 +116,14 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         if (state == null) {
             return;
         }
-        if (state.status() == TransactionStatus.ONGOING && timeoutAtMs(state) <= turn.nowMs()) {
-            abort(turn, id, state, TransactionState.NO_EPOCH);
+        if (state.status() == TransactionStatus.ONGOING && timeoutAtMs(id, state) <= turn.nowMs()) {
+            abort(turn, id, state, state.producerEpoch()); // the producer may recover (KIP-588)
             turn.answer(effects.timedOut(), id);
+        }
+        for (DeferredMarker marker : state.deferred()) {
+            turn.answer(
+                    effects.ending(),
+                    new Effects.Order(id, marker.end(), List.of(Participant.shard(marker.shardId()))));
         }
         OpenTransaction transaction = open.get(id);
         if (transaction != null) {
@@ -148,9 +157,9 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     /** The end is decided: see {@link TransactionTurn#end}. */
     void end(TransactionTurn turn, String id) {
         List<Participant> all = states.get(id).orElseThrow().participants().toList();
-        open(id).tell(all);
+        open(id).tell(all, turn.nowMs());
         if (all.isEmpty()) {
-            ended(turn, id);
+            ended(turn, id, states.get(id).orElseThrow());
         } else {
             tell(turn, id, all);
         }
@@ -158,15 +167,19 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     private void tell(TransactionTurn turn, String id, List<Participant> participants) {
         if (!participants.isEmpty()) {
-            TransactionState state = states.get(id).orElseThrow();
-            TransactionEnd end = new TransactionEnd(
-                    state.producerId(), state.producerEpoch(), state.status().commits(), open(id).stamp());
-            turn.answer(effects.ending(), new Effects.Order(id, end, participants));
+            turn.answer(effects.ending(), new Effects.Order(id, outcome(id), participants));
         }
+    }
+
+    private TransactionEnd outcome(String id) {
+        TransactionState state = states.get(id).orElseThrow();
+        return new TransactionEnd(
+                state.producerId(), state.producerEpoch(), state.status().commits(), open(id).stamp());
     }
 
     /** Some participants have answered. */
     void answered(TransactionTurn turn, ParticipantsAnswered answers) {
+        removeDelivered(turn, answers);
         OpenTransaction transaction = open.get(answers.key());
         TransactionState state = states.get(answers.key()).orElse(null);
         if (transaction == null
@@ -177,12 +190,37 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         }
         transaction.answered(answers.ended(), answers.notYet(), turn.nowMs());
         if (transaction.allHaveEnded()) {
-            ended(turn, answers.key());
+            ended(turn, answers.key(), state);
+        } else {
+            defer(turn, answers.key(), transaction.deferrable(turn.image(), turn.nowMs()));
         }
     }
 
-    private void ended(TransactionTurn turn, String id) {
-        turn.write(id, states.get(id).orElseThrow().ended(turn.nowMs()));
+    /** Completes the transaction without these shards, so that a lost shard does not block the transactional id. */
+    private void defer(TransactionTurn turn, String id, List<Participant> shards) {
+        if (shards.isEmpty()) {
+            return;
+        }
+        TransactionState state = states.get(id).orElseThrow();
+        TransactionEnd end = outcome(id);
+        List<DeferredMarker> markers = new ArrayList<>(state.deferred());
+        shards.forEach(shard -> markers.add(new DeferredMarker(shard.id(), end)));
+        turn.answer(effects.deferred(), new Effects.Order(id, end, shards));
+        ended(turn, id, state.withDeferred(markers));
+    }
+
+    private void removeDelivered(TransactionTurn turn, ParticipantsAnswered answers) {
+        states.get(answers.key()).filter(state -> !state.deferred().isEmpty()).ifPresent(state -> {
+            List<DeferredMarker> markers = new ArrayList<>(state.deferred());
+            if (markers.removeIf(marker -> marker.end().stamp() == answers.stamp()
+                    && answers.ended().contains(Participant.shard(marker.shardId())))) {
+                turn.write(answers.key(), state.withDeferred(markers));
+            }
+        });
+    }
+
+    private void ended(TransactionTurn turn, String id, TransactionState state) {
+        turn.write(id, state.ended(turn.nowMs()));
         OpenTransaction over = open.remove(id);
         if (over != null) {
             over.takeWaiting().forEach(request -> request.decide(turn));
@@ -201,14 +239,19 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         return new TransactionTurn(this, image, lastMs);
     }
 
-    private static long timeoutAtMs(TransactionState state) {
-        return state.startedMs() + state.timeoutMs();
+    private long timeoutAtMs(String id, TransactionState state) {
+        OpenTransaction transaction = open.get(id);
+        long atMs = state.startedMs() + state.timeoutMs();
+        return transaction == null ? atMs : Math.min(atMs, transaction.latestTimeoutMs());
     }
 
     private void reschedule(String id) {
         states.get(id)
                 .filter(state -> state.status() == TransactionStatus.ONGOING)
-                .ifPresent(state -> deadlines.want(id, timeoutAtMs(state)));
+                .ifPresent(state -> deadlines.want(id, timeoutAtMs(id, state)));
+        states.get(id)
+                .filter(state -> !state.deferred().isEmpty())
+                .ifPresent(state -> deadlines.want(id, lastMs + DEFERRED_RETRY_MS));
         OpenTransaction transaction = open.get(id);
         if (transaction != null) {
             deadlines.want(id, transaction.nextDeadlineMs());

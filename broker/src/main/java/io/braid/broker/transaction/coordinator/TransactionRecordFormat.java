@@ -2,10 +2,13 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.RecordFormat;
 import io.braid.broker.coordinator.RecordLayout;
+import io.braid.broker.transaction.TransactionEnd;
 import io.braid.controller.UnknownFormatException;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +25,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     private static final int SHARDS = 1000;
     private static final int OFFSETS = 1001;
     private static final int LAST_EPOCH = 1002;
+    private static final int DEFERRED_MARKERS = 1003;
 
     /** {@code transaction.version} of clients whose transactions have an epoch each. */
     private static final short EPOCHS = 2;
@@ -71,6 +75,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         count += idsTag(tags, SHARDS, state.participants().shards());
         count += idsTag(tags, OFFSETS, state.participants().offsets());
         count += shortTag(tags, LAST_EPOCH, state.lastEpoch(), TransactionState.NO_EPOCH);
+        count += deferredTag(tags, state.deferred());
         out.writeVarint(count);
         out.writeRaw(tags.toByteArray());
     }
@@ -113,6 +118,25 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         return 1;
     }
 
+    private static int deferredTag(ByteWriter out, List<DeferredMarker> markers) {
+        if (markers.isEmpty()) {
+            return 0;
+        }
+        ByteWriter list = new ByteWriter(24 * markers.size());
+        list.writeVarint(markers.size());
+        for (DeferredMarker marker : markers) {
+            list.writeVarint(marker.shardId());
+            list.writeLong(marker.end().producerId());
+            int16(list, marker.end().producerEpoch());
+            list.writeBoolean(marker.end().commit());
+            list.writeLong(marker.end().stamp());
+        }
+        out.writeVarint(DEFERRED_MARKERS);
+        out.writeVarint(list.size());
+        out.writeRaw(list.toByteArray());
+        return 1;
+    }
+
     // ---- reading
 
     @Override
@@ -145,6 +169,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         short version = 0;
         int[] shards = {};
         int[] offsets = {};
+        List<DeferredMarker> deferred = List.of();
         for (int left = in.readVarint(); left > 0; left--) {
             int tag = in.readVarint();
             ByteReader field = new ByteReader(in.readBytes());
@@ -155,6 +180,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
                 case SHARDS -> shards = ids(field);
                 case OFFSETS -> offsets = ids(field);
                 case LAST_EPOCH -> lastEpoch = int16(field);
+                case DEFERRED_MARKERS -> deferred = deferred(field);
                 default -> {} // of a newer version
             }
         }
@@ -169,7 +195,17 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
                 Participants.of(shards, offsets),
                 updatedMs,
                 startedMs,
-                version >= EPOCHS);
+                version >= EPOCHS,
+                deferred);
+    }
+
+    private static List<DeferredMarker> deferred(ByteReader in) {
+        List<DeferredMarker> markers = new ArrayList<>();
+        for (int left = in.readVarint(); left > 0; left--) {
+            markers.add(new DeferredMarker(
+                    in.readVarint(), new TransactionEnd(in.readLong(), int16(in), in.readBoolean(), in.readLong())));
+        }
+        return markers;
     }
 
     private static int[] ids(ByteReader in) {

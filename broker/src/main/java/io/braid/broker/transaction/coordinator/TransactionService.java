@@ -16,6 +16,7 @@ import io.braid.broker.replication.message.TransactionJoinRequest;
 import io.braid.broker.replication.message.TransactionJoinResponse;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
+import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.broker.transaction.TransactionalOffsets;
 import io.braid.broker.transaction.TransactionalShards;
@@ -114,6 +115,15 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             LOG.info("event=transaction_timed_out transactional_id={}", id);
             node.events().timedOut();
         });
+
+        @Override
+        public Reply<Order> deferred() {
+            return ParticipantMessages.whenCommitted(order -> LOG.warn(
+                    "event=transaction_markers_deferred transactional_id={} commit={} shards={}",
+                    order.transactionalId(),
+                    order.end().commit(),
+                    order.to().stream().map(Participant::id).toList()));
+        }
 
         @Override
         public Reply<String> timedOut() {

@@ -2,6 +2,7 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.transaction.Participant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -11,11 +12,12 @@ import java.util.Objects;
  * @param previousProducerId before epochs ran out, -1 when they did not
  * @param nextProducerId follows when the transaction has ended, because epochs run out; else -1
  * @param producerEpoch newest that was given out, or that fences those that were
- * @param lastEpoch the one before, if its owner may have missed the answer and ask again; else -1
+ * @param lastEpoch the previous epoch if its producer may still recover from a lost response or a timeout; -1 if it was fenced
  * @param timeoutMs after which an open transaction is aborted
  * @param updatedMs of the last change, ms since 1970
  * @param startedMs of the latest transaction, -1 when there was none
  * @param epochs whether each transaction has an epoch of its own (KIP-890)
+ * @param deferred outcomes of earlier transactions that shards have not received yet; at most one per shard
  */
 record TransactionState(
         long producerId,
@@ -28,7 +30,8 @@ record TransactionState(
         Participants participants,
         long updatedMs,
         long startedMs,
-        boolean epochs) {
+        boolean epochs,
+        List<DeferredMarker> deferred) {
     static final long NO_PRODUCER = -1;
     static final short NO_EPOCH = -1;
 
@@ -38,6 +41,7 @@ record TransactionState(
     TransactionState {
         Objects.requireNonNull(status);
         Objects.requireNonNull(participants);
+        deferred = List.copyOf(deferred);
     }
 
     /** A new producer in epoch 0. */
@@ -53,7 +57,8 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 -1,
-                false);
+                false,
+                List.of());
     }
 
     boolean isExhausted() {
@@ -63,6 +68,7 @@ record TransactionState(
     /** Whether a request of that producer is one that was answered before the latest epoch was given out. */
     boolean isRetryAfterEnd(long id, short epoch) {
         return epochs
+                && epoch == lastEpoch
                 && ((id == producerId && epoch == producerEpoch - 1)
                         || (id == previousProducerId && epoch == LAST_EPOCH && producerEpoch == 0));
     }
@@ -80,7 +86,8 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 -1,
-                epochs);
+                epochs,
+                deferred);
     }
 
     /** As {@link #renewed}, when there is no next epoch. */
@@ -96,7 +103,8 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 -1,
-                epochs);
+                epochs,
+                deferred);
     }
 
     /** More take part; the first ones begin a transaction. */
@@ -113,7 +121,8 @@ record TransactionState(
                 participants.with(more),
                 nowMs,
                 open ? startedMs : nowMs,
-                open ? epochs : epochEach);
+                open ? epochs : epochEach,
+                deferred);
     }
 
     /**
@@ -135,7 +144,8 @@ record TransactionState(
                 participants,
                 nowMs,
                 startedMs,
-                epochEach);
+                epochEach,
+                deferred);
     }
 
     /** Everybody knows of the end. */
@@ -152,6 +162,29 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 startedMs,
-                epochs);
+                epochs,
+                deferred);
+    }
+
+    /** Returns whether a participant must receive the outcome of an earlier transaction before it can join another. */
+    boolean hasDeferredMarker(Participant participant) {
+        return participant.kind() == Participant.Kind.SHARD
+                && deferred.stream().anyMatch(marker -> marker.shardId() == participant.id());
+    }
+
+    TransactionState withDeferred(List<DeferredMarker> markers) {
+        return new TransactionState(
+                producerId,
+                previousProducerId,
+                nextProducerId,
+                producerEpoch,
+                lastEpoch,
+                timeoutMs,
+                status,
+                participants,
+                updatedMs,
+                startedMs,
+                epochs,
+                markers);
     }
 }

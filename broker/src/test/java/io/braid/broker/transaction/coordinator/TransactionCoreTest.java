@@ -8,6 +8,9 @@ import io.braid.broker.transaction.coordinator.TransactionDriver.Sent;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules of the coordinator, one by one. Old clients announce what they write to and keep their epoch; new ones do neither. */
 class TransactionCoreTest {
@@ -284,5 +287,90 @@ class TransactionCoreTest {
         driver.pass(driver.config.idExpirationMs() / 2 + 2 * driver.config.expirationIntervalMs());
         assertThat(driver.core.state().keys()).containsExactly("young");
         assertThat(driver.add("old", old, 1)).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+    }
+
+    @Test
+    void aTransactionTimesOutWhenTheNewCoordinatorsClockIsBehind() {
+        driver.add("t", begin("t"), 1);
+        driver.nowMs -= 10 * TransactionDriver.TIMEOUT_MS;
+        driver.restart();
+
+        driver.pass(TransactionDriver.TIMEOUT_MS - 1);
+        assertThat(driver.timedOut).isEmpty();
+        driver.pass(1);
+        assertThat(driver.timedOut).containsExactly("t");
+    }
+
+    // ---- recovery after a timeout (KIP-588)
+
+    private ProducerIdentity beginInEpoch(int epoch) {
+        ProducerIdentity producer = begin("t");
+        while (producer.epoch() < epoch) {
+            producer = begin("t");
+        }
+        driver.log.subList(0, driver.log.size() - 1).clear();
+        return producer;
+    }
+
+    private void timeOut(ProducerIdentity producer, boolean epochs) {
+        if (!epochs) {
+            driver.add("t", producer, 1);
+        }
+        driver.join("t", producer, 1, !epochs);
+        driver.pass(TransactionDriver.TIMEOUT_MS);
+        driver.answerOrders();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "0, true", "32765, false", "32766, false"})
+    void aProducerRecoversFromATimeoutWithInitProducerId(int epoch, boolean epochs) {
+        ProducerIdentity producer = beginInEpoch(epoch);
+        timeOut(producer, epochs);
+        assertThat(driver.add("t", producer, 1)).isEqualTo(Errors.PRODUCER_FENCED);
+        driver.restart();
+
+        ProducerIdentity next = driver.init("t", producer).answer;
+
+        assertThat(next).isNotNull().isNotEqualTo(producer);
+        assertThat(next.epoch()).isBetween((short) 0, TransactionState.LAST_EPOCH);
+        assertThat(driver.init("t", producer).answer).as("retry").isEqualTo(next);
+        assertThat(driver.add("t", next, 1)).isEqualTo(Errors.NONE);
+        assertThat(driver.init("t", producer).error).as("delayed retry").isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(driver.end("t", next, true, false).error).isEqualTo(Errors.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 32765, 32766})
+    void aProducerOfTheNewProtocolRecoversFromATimeoutByAborting(int epoch) {
+        ProducerIdentity producer = beginInEpoch(epoch);
+        timeOut(producer, true);
+        assertThat(driver.end("t", producer, true, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
+
+        ProducerIdentity next = driver.end("t", producer, false, true).answer;
+
+        assertThat(next).isNotNull().isNotEqualTo(producer);
+        assertThat(driver.end("t", producer, false, true).answer).as("retry").isEqualTo(next);
+        assertThat(driver.join("t", next, 1, false).answer.error()).isEqualTo(Errors.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProducerThatIsReplacedAfterItsTimeoutStaysFenced(boolean epochs) {
+        ProducerIdentity old = begin("t");
+        timeOut(old, epochs);
+        timeOut(begin("t"), epochs);
+
+        assertThat(driver.init("t", old).error).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(driver.end("t", old, false, epochs).error).isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    @Test
+    void aProducerThatIsBeingReplacedCannotObtainTheFencingEpoch() {
+        ProducerIdentity old = begin("t");
+        driver.join("t", old, 1, false);
+        driver.init("t");
+
+        assertThat(driver.end("t", old, false, true).error).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(driver.init("t", old).error).isEqualTo(Errors.PRODUCER_FENCED);
     }
 }

@@ -50,7 +50,9 @@ final class TransactionDriver {
     final ArrayDeque<Effects.Order> orders = new ArrayDeque<>();
     final List<String> timedOut = new ArrayList<>();
     final TransactionConfig config = TransactionConfig.DEFAULT;
+    final List<Effects.Order> deferred = new ArrayList<>();
     TransactionCore core;
+    ClusterImage image = ClusterImage.EMPTY;
     long nowMs = 1_000_000;
     long producerIds = 100;
     boolean idsAreOut;
@@ -61,6 +63,11 @@ final class TransactionDriver {
         @Override
         public Reply<Order> ending() {
             return reply(orders::add);
+        }
+
+        @Override
+        public Reply<Order> deferred() {
+            return reply(deferred::add);
         }
 
         @Override
@@ -109,7 +116,7 @@ final class TransactionDriver {
         long end = nowMs + ms;
         while (core.nextDeadlineMs() <= end) {
             nowMs = Math.max(nowMs, core.nextDeadlineMs());
-            take(core.tick(ClusterImage.EMPTY, nowMs));
+            take(core.tick(image, nowMs));
             if (core.nextDeadlineMs() <= nowMs) {
                 nowMs++;
             }
@@ -121,13 +128,13 @@ final class TransactionDriver {
         log.addAll(decision.records());
         decision.answers().forEach(Answer::send);
         while (!next.isEmpty()) {
-            take(core.decide(next.poll(), ClusterImage.EMPTY, nowMs));
+            take(core.decide(next.poll(), image, nowMs));
         }
     }
 
     <R> Sent<R> ask(Function<Reply<R>, TransactionRequest> request) {
         Sent<R> sent = new Sent<>();
-        take(core.decide(request.apply(sent), ClusterImage.EMPTY, nowMs));
+        take(core.decide(request.apply(sent), image, nowMs));
         return sent;
     }
 
@@ -167,7 +174,7 @@ final class TransactionDriver {
             take(core.decide(
                     new ParticipantsAnswered(
                             order.transactionalId(), order.end().stamp(), order.to(), List.of()),
-                    ClusterImage.EMPTY,
+                    image,
                     nowMs));
         }
     }
@@ -188,13 +195,13 @@ final class TransactionDriver {
             take(core.decide(
                     new ParticipantsAnswered(
                             order.transactionalId(), order.end().stamp(), List.of(), order.to()),
-                    ClusterImage.EMPTY,
+                    image,
                     nowMs));
         }
     }
 
     void answer(ParticipantsAnswered answered) {
-        take(core.decide(answered, ClusterImage.EMPTY, nowMs));
+        take(core.decide(answered, image, nowMs));
     }
 
     TransactionState state(String id) {
