@@ -59,7 +59,7 @@ final class DescribeGroup extends GroupCall<String, DescribedGroup> {
                                     stable
                                             ? member.metadata(group.protocol()).orElse(ClassicMember.NOTHING)
                                             : ClassicMember.NOTHING)
-                            .setMemberAssignment(stable ? member.assignment() : ClassicMember.NOTHING));
+                            .setMemberAssignment(member.assignment()));
         }
     }
 }

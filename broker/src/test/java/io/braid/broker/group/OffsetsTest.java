@@ -296,6 +296,24 @@ class OffsetsTest {
         assertThat(describe("gone", 6).errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
     }
 
+    @Test
+    void membersKeepTheirAssignmentsInTheDescriptionUntilTheNextGeneration() {
+        String member = stable("g");
+        driver.join("g", "");
+
+        DescribedGroup preparing = describe("g", 5);
+        assertThat(preparing.groupState()).isEqualTo("PreparingRebalance");
+        assertThat(preparing.members())
+                .extracting(row -> new String(row.memberAssignment(), StandardCharsets.UTF_8))
+                .containsExactlyInAnyOrder(member, "");
+
+        driver.join("g", member);
+
+        DescribedGroup completing = describe("g", 5);
+        assertThat(completing.groupState()).isEqualTo("CompletingRebalance");
+        assertThat(completing.members()).hasSize(2).allMatch(row -> row.memberAssignment().length == 0);
+    }
+
     // ---- helpers
 
     private String stable(String group) {

@@ -33,7 +33,7 @@ final class Description {
                             .setClientId(s.clientId())
                             .setClientHost(s.clientHost())
                             .setSubscribedTopicNames(s.topics())
-                            .setSubscribedTopicRegex(orNull(s.regex()))
+                            .setSubscribedTopicRegex(s.regex())
                             .setAssignment(assignment(member.assigned(), image))
                             .setTargetAssignment(assignment(group.target(member.memberId()), image))
                             .setMemberType(member.isClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER));

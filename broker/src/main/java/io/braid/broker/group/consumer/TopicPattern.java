@@ -7,8 +7,8 @@ import java.util.Deque;
 
 /**
  * A regular expression for topic names, in the syntax of RE2 (KIP-848), which matches in linear time. The whole name must
- * match. The cluster's own topics match only an expression that begins with the two underscores of their names, so that
- * {@code .*} means what users have. Immutable.
+ * match. Internal topics match only an expression that contains the two underscores of their names, so that
+ * {@code .*} selects only application topics. Immutable.
  */
 final class TopicPattern {
 
@@ -35,7 +35,7 @@ final class TopicPattern {
             throw new IllegalArgumentException("its repetitions come to more than " + MAX_EXPANDED + " characters");
         }
         try {
-            return new TopicPattern(Pattern.compile(regex), regex.startsWith("__"));
+            return new TopicPattern(Pattern.compile(regex), regex.contains("__"));
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -564,6 +564,7 @@ class ConsumerGroupRulesTest {
         assertEquals(3, described.assignmentEpoch());
         assertEquals("uniform", described.assignorName());
         var a = described.members().get(0);
+        assertEquals("", a.subscribedTopicRegex());
         assertEquals("i", a.instanceId());
         assertEquals("r1", a.rackId());
         assertEquals(2, a.memberEpoch());
