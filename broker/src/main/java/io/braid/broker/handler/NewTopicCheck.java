@@ -1,9 +1,11 @@
 package io.braid.broker.handler;
 
+import io.braid.broker.config.CleanupPolicy;
 import io.braid.broker.config.ConfigProblem;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.image.ClusterImage;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +80,9 @@ final class NewTopicCheck {
             return error(Errors.INVALID_CONFIG, "Null value not supported for topic configs: " + nulls);
         }
         Map<String, String> own = overrides(topic);
-        List<ConfigProblem> problems = configs.check(own, TopicCreator.withRules(image, topic.name(), own), dynamic);
+        List<ConfigProblem> problems =
+                new ArrayList<>(configs.check(own, TopicCreator.withRules(image, topic.name(), own), dynamic));
+        own.forEach((key, value) -> CleanupPolicy.checkItems(key, value).ifPresent(problems::add));
         return problems.isEmpty()
                 ? Optional.empty()
                 : error(

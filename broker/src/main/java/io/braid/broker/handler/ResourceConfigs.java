@@ -1,6 +1,7 @@
 package io.braid.broker.handler;
 
 import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.CleanupPolicy;
 import io.braid.broker.config.ClientMetricsConfigs;
 import io.braid.broker.config.ConfigEntry;
 import io.braid.broker.config.ConfigProblem;
@@ -85,6 +86,7 @@ public final class ResourceConfigs {
         return switch (resource.type()) {
             case TOPIC ->
                 (RuleName.prefix(resource).isPresent() ? topics.checkRule(key, value) : topics.check(key, value))
+                        .or(() -> CleanupPolicy.checkItems(key, value))
                         .flatMap(ResourceConfigs::invalidConfig);
             case GROUP -> groups.check(key, value).flatMap(ResourceConfigs::invalidConfig);
             case CLIENT_METRICS ->
@@ -95,7 +97,9 @@ public final class ResourceConfigs {
                                 problem.message()));
             // Kafka answers so here, though the request is well formed (KAFKA-13609).
             case BROKER ->
-                brokers.checkAlter(key, value).flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
+                brokers.checkAlter(key, value)
+                        .or(() -> CleanupPolicy.checkItems(key, value))
+                        .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
             default -> refusal(resource);
         };
     }

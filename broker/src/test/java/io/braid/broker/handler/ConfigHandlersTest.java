@@ -410,6 +410,24 @@ class ConfigHandlersTest {
                     .isEqualTo("45000");
         }
 
+        @Test
+        void rejectsAnEmptyPolicyItemButKeepsAStoredOneUsable() {
+            ConfigResource.Type topic = ConfigResource.Type.TOPIC;
+            cluster.create("a", 1, Map.of("cleanup.policy", "delete,"));
+
+            assertThat(value(topic, "a", "cleanup.policy")).isEqualTo("delete");
+            assertThat(alter(1, topic, "a", op(Kind.SET, "retention.ms", "5"))).isEqualTo(Errors.NONE);
+            for (String policy : List.of("delete,", ",delete", "delete, ,compact", ",")) {
+                assertThat(alter(1, topic, "a", op(Kind.SET, "cleanup.policy", policy)))
+                        .isEqualTo(Errors.INVALID_CONFIG);
+                assertThat(alter(1, topic, "a*", op(Kind.SET, "cleanup.policy", policy)))
+                        .isEqualTo(Errors.INVALID_CONFIG);
+                assertThat(alter(1, ConfigResource.Type.BROKER, "", op(Kind.SET, "log.cleanup.policy", policy)))
+                        .isEqualTo(Errors.INVALID_REQUEST);
+            }
+            assertThat(alter(1, topic, "a", op(Kind.SET, "cleanup.policy", ""))).isEqualTo(Errors.NONE);
+        }
+
         private List<AlterConfigsResourceResponse> send(
                 int version, boolean validateOnly, AlterConfigsResource... resources) {
             IncrementalAlterConfigsRequestData request =

@@ -30,6 +30,15 @@ class CreateTopicsHandlerTest {
     private final Fixture cluster = new Fixture();
 
     @Test
+    void rejectsAnEmptyItemInTheCleanupPolicy() {
+        CreatableTopicResult result = create((short) 7, topic("a", 1, t -> configure(t, "cleanup.policy", "compact,")))
+                .find("a");
+
+        assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(result.errorMessage()).contains("must not contain an empty item");
+    }
+
+    @Test
     void createsAndAnswersWithCountsConfigsAndId() {
         for (short version : ApiKeys.CREATE_TOPICS.allVersions()) {
             String name = "orders-" + version;
