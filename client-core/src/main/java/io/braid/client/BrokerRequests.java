@@ -12,6 +12,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Asks which brokers there are, and which of them is responsible. Stateless; methods are called on the event loop, and futures complete there. */
+@Internal
 public final class BrokerRequests {
     private static final int FIND_VERSIONS = 6;
     private static final int FIRST_VERSION_WITH_SEVERAL = 4;

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * futures are called on the event loop, and must not block it.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@Internal
 public final class ClusterClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
@@ -153,6 +154,11 @@ public final class ClusterClient implements AutoCloseable {
             result.completeExceptionally(new IllegalStateException("the client is closed"));
         }
         return result;
+    }
+
+    /** Stops using a topic and discards its route. Any thread. */
+    public void release(String topic) {
+        release(List.of(topic));
     }
 
     /** Ends the use of topics: their routes are forgotten. Any thread. */

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * for would hold up what stands behind it. Owned by the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@Internal
 public final class Coordinator implements BrokerLink.Listener, ClusterClient.Listener {
     private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
 

@@ -17,6 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Descriptions of topics a page at a time (DescribeTopicPartitions, KIP-966): whoever asks needs the memory of a page, however many
  * topics and partitions there are. Stateless; methods are called on the event loop, and futures complete there.
  */
+@Internal
 public final class TopicPages {
     private static final short VERSION = 0;
     private static final int PROBE_PARTITIONS = 500;

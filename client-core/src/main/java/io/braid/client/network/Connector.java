@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
@@ -173,10 +172,7 @@ final class Connector {
     }
 
     private CompletableFuture<ApiVersionRanges> negotiate(ProtocolClient client, Duration patience) {
-        ApiVersionsRequestData request = new ApiVersionsRequestData()
-                .setClientSoftwareName("braid-client")
-                .setClientSoftwareVersion("0.1.0");
-        return call(client, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, request, patience)
+        return call(client, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), patience)
                 .thenApply(answer -> {
                     ApiVersionsResponseData response = (ApiVersionsResponseData) answer;
                     Errors.forCode(response.errorCode()).maybeThrow();

@@ -100,6 +100,11 @@ public final class RoutingTable {
         return topic.leaderEpoch(Objects.checkIndex(partition, topic.partitionCount()), shards);
     }
 
+    /** Whether {@link #incomplete(TopicRoute)} holds for any topic. Checks every topic. */
+    public boolean incomplete() {
+        return topics().stream().anyMatch(name -> incomplete(topics.get(name)));
+    }
+
     /** Whether a topic has partitions without a known leader of which nobody will tell by himself. */
     public boolean incomplete(TopicRoute topic) {
         return topic.incomplete(shards);
@@ -219,6 +224,11 @@ public final class RoutingTable {
         Map<Integer, BrokerNode> more = new HashMap<>(brokers);
         named.forEach(node -> more.put(node.id(), node));
         return new RoutingTable(version, clusterId, Map.copyOf(more), shards, topics);
+    }
+
+    /** Returns a table with only the given topics, or this table if it has no others. Checks every topic. */
+    public RoutingTable only(Set<String> inUse) {
+        return without(topics().stream().filter(name -> !inUse.contains(name)).toList());
     }
 
     /** Without these topics; the table itself when it has none of them. */

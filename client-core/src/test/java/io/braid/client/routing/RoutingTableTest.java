@@ -66,6 +66,20 @@ class RoutingTableTest {
     }
 
     @Test
+    void tableIsIncompleteWhileItKeepsATopicWithoutALeader() {
+        ListedTopic led = new ListedTopic("led", ID, new int[] {1}, new int[] {0});
+        ListedTopic leaderless = new ListedTopic("leaderless", ID, new int[] {1, ShardTable.NONE}, new int[] {0, 0});
+        RoutingTable table = RoutingTable.EMPTY.with("cluster", List.of(), List.of(led, leaderless), List.of());
+
+        RoutingTable reduced = table.only(Set.of("led", "unknown"));
+
+        assertThat(table.incomplete()).isTrue();
+        assertThat(reduced.topics()).containsExactly("led");
+        assertThat(reduced.incomplete()).isFalse();
+        assertThat(table.only(table.topics())).isSameAs(table);
+    }
+
+    @Test
     void brokersComeAndGoOneByOne() {
         RoutingTable table = RoutingTable.EMPTY.with(delta(10, true, sixteen(1, 4), millions()));
 

@@ -263,7 +263,7 @@ final class Accumulator {
                 tell(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
                 pending.release(batch);
             }
-            case RETRY -> state.retry(batch);
+            case RETRY -> retryOrFail(state, batch);
             case NOT_NEXT -> {
                 if (state.lastAcknowledged >= 0 && Sequences.before(batch.sequence, state.lastAcknowledged)) {
                     // What comes after it is there, and there are no gaps: an earlier attempt was appended, too long
@@ -311,9 +311,19 @@ final class Accumulator {
         if (batch.told) {
             pending.release(batch);
         } else {
-            state.retry(batch);
+            retryOrFail(state, batch);
         }
         settle(state, nowNs);
+    }
+
+    /** A batch that fails here keeps its sequence numbers, because the broker may have appended it. */
+    private void retryOrFail(PartitionState state, Batch batch) {
+        if (batch.attempts <= settings.retries()) {
+            state.retry(batch);
+        } else {
+            tell(batch, -1, -1, batch.lastError);
+            pending.release(batch);
+        }
     }
 
     /** The batch cannot be sent at all. */

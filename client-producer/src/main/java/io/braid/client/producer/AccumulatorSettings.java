@@ -9,6 +9,7 @@ package io.braid.client.producer;
  * @param adaptive whether it waits only while a request to the broker is on its way
  * @param deliveryNs from the creation of a batch to its failure, when it is not acknowledged
  * @param maxRequestsInFlight to one broker
+ * @param retries how often a batch is resent after a retriable error or a lost connection
  * @param plain whether batches are sent as they are written, so that their checksum can be taken on the way
  */
 record AccumulatorSettings(
@@ -18,6 +19,7 @@ record AccumulatorSettings(
         boolean adaptive,
         long deliveryNs,
         int maxRequestsInFlight,
+        int retries,
         long retryNs,
         long maxRetryNs,
         boolean plain) {}

@@ -2,6 +2,7 @@ package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
 import io.braid.client.network.BrokerLink;
+import io.braid.client.network.ClientSoftware;
 import io.braid.client.network.Failures;
 import io.braid.protocol.watch.WatchApi;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -64,10 +64,7 @@ final class Conditions {
 
     /** What a connection knows of features is as old as the connection: they are asked for anew. */
     private static CompletableFuture<Boolean> ask(BrokerLink link, Duration timeout) {
-        ApiVersionsRequestData request = new ApiVersionsRequestData()
-                .setClientSoftwareName("braid-client")
-                .setClientSoftwareVersion("0.1.0");
-        return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, request, timeout)
+        return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
                 .thenApply(answer -> areHeeded((ApiVersionsResponseData) answer));
     }
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends records to a Braid or Kafka cluster. Thread-safe; made for being shared.
  *
- * <p>Unless {@link ProducerBuilder#acks} says otherwise it is idempotent and waits for all in-sync replicas: within the life of a
+ * <p>By default it is idempotent and waits for all in-sync replicas: within the life of a
  * producer a record that it reports as acknowledged is in its partition exactly once, and records of a partition are in the order
  * in which they were sent by one thread, over retries, lost connections and changes of leaders.
  *
@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
  *     <td>yes</td></tr>
  * <tr><td>TimeoutException, "not acknowledged within"</td><td>{@code deliveryTimeout} is over</td><td>not known: the record may
  *     be in the partition or not; sent again it may be there twice, and after later ones</td></tr>
+ * <tr><td>a RetriableException, such as DisconnectException</td><td>{@link ProducerBuilder#retries} is set and exhausted</td>
+ *     <td>not known, as with a timeout</td></tr>
  * <tr><td>SerializationException</td><td>a serializer or the partitioner failed</td><td>nothing was sent, but it would fail
  *     again</td></tr>
  * <tr><td>RecordTooLargeException</td><td>the record is above {@code maxRequestBytes}, or alone above what its topic
@@ -92,7 +94,7 @@ public final class Producer<K, V> implements AutoCloseable {
         BufferPool pool = new BufferPool(PooledByteBufAllocator.DEFAULT, config.bufferBytes(), (int) chunk);
         shared = new SharedAccumulator(new Accumulator(
                 settings(config), pool, bound -> ThreadLocalRandom.current().nextInt(bound)));
-        if (config.acks() != Acks.ALL) {
+        if (!config.idempotent()) {
             shared.change(accumulator -> accumulator.identity(ProducerIdentity.ANONYMOUS));
         }
         cluster = ClusterClient.open(config.client());
@@ -132,6 +134,7 @@ public final class Producer<K, V> implements AutoCloseable {
                 config.adaptiveLinger(),
                 config.deliveryTimeout().toNanos(),
                 config.maxRequestsInFlight(),
+                config.retries(),
                 config.client().retryBackoff().toNanos(),
                 config.client().retryBackoffMax().toNanos(),
                 config.compression() == CompressionCodec.NONE);
@@ -212,6 +215,9 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         if (config.acks() != Acks.ALL) {
             throw new IllegalStateException("a condition needs acks ALL, not " + config.acks());
+        }
+        if (!config.idempotent()) {
+            throw new IllegalStateException("a conditional append requires idempotence");
         }
         if (end < 0 || given.isEmpty()) {
             throw new IllegalArgumentException(end < 0 ? "no partition ends at " + end : "no records");

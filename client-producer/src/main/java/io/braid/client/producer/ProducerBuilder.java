@@ -19,6 +19,8 @@ public final class ProducerBuilder<K, V> {
     private Partitioner partitioner = Partitioner.byKey();
     private MeterRegistry registry = new CompositeMeterRegistry(); // which, without others in it, counts nothing
     private Acks acks = Acks.ALL;
+    private Optional<Boolean> idempotent = Optional.empty();
+    private int retries = Integer.MAX_VALUE;
     private int batchBytes = 64 << 10;
     private int maxRequestBytes = 1 << 20;
     private long bufferBytes = 32 << 20;
@@ -44,6 +46,18 @@ public final class ProducerBuilder<K, V> {
 
     public ProducerBuilder<K, V> acks(Acks wanted) {
         acks = wanted;
+        return this;
+    }
+
+    /** Turns idempotence on or off. By default, the producer is idempotent if it uses {@link Acks#ALL}. */
+    public ProducerBuilder<K, V> idempotent(boolean enabled) {
+        idempotent = Optional.of(enabled);
+        return this;
+    }
+
+    /** Limits how often a batch is resent. By default, only {@code deliveryTimeout} limits retries. */
+    public ProducerBuilder<K, V> retries(int count) {
+        retries = count;
         return this;
     }
 
@@ -149,6 +163,9 @@ public final class ProducerBuilder<K, V> {
         if (acks != Acks.ALL) {
             throw new IllegalArgumentException("transactions need acks ALL: " + acks);
         }
+        if (!idempotent.orElse(true)) {
+            throw new IllegalArgumentException("transactions require idempotence");
+        }
         return new TransactionalProducer<>(new Producer<>(this, Optional.of(transactionalId)));
     }
 
@@ -169,7 +186,9 @@ public final class ProducerBuilder<K, V> {
                 compression,
                 maxBlock,
                 deliveryTimeout,
-                maxRequestsInFlight);
+                maxRequestsInFlight,
+                idempotent.orElse(acks == Acks.ALL),
+                retries);
     }
 
     Serializer<K> keySerializer() {

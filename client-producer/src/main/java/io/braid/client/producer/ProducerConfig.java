@@ -8,9 +8,7 @@ import java.util.Objects;
  * How a producer works. Immutable.
  *
  * @param client how the cluster is reached
- * @param acks which replicas must have a record. Below {@link Acks#ALL} the producer is not idempotent: a record whose
- *     acknowledgement was lost may be there twice, and batches of a partition change places when one is sent again while others
- *     are in flight, unless {@code maxRequestsInFlight} is 1
+ * @param acks which replicas must have a record
  * @param batchBytes a batch is sent before it would become larger, unless it is a single record; at least 1 KB
  * @param maxRequestBytes likewise for the batches of one request; a larger record is refused
  * @param bufferBytes memory for records that are not acknowledged yet, what they cost on the heap included; compressed
@@ -22,6 +20,9 @@ import java.util.Objects;
  * @param maxBlock how long a send may wait for memory or for a topic to be known; zero fails at once
  * @param deliveryTimeout from a record's send to its failure, whatever happens; not below the request timeout and linger
  * @param maxRequestsInFlight to one broker, 1 to 5: brokers know repetitions among the last five batches
+ * @param idempotent whether brokers discard duplicate batches; requires {@link Acks#ALL}. Without idempotence, a retry can
+ *     duplicate records, and can reorder the batches of a partition unless {@code maxRequestsInFlight} is 1
+ * @param retries how often a batch is resent after a retriable error or a lost connection, within {@code deliveryTimeout}
  */
 public record ProducerConfig(
         ClientConfig client,
@@ -34,7 +35,9 @@ public record ProducerConfig(
         CompressionCodec compression,
         Duration maxBlock,
         Duration deliveryTimeout,
-        int maxRequestsInFlight) {
+        int maxRequestsInFlight,
+        boolean idempotent,
+        int retries) {
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int MAX_BATCH_BYTES = 512 << 20;
     private static final long MIN_BUFFER_BYTES = 256 << 10;
@@ -49,11 +52,70 @@ public record ProducerConfig(
         range("linger", linger.toMillis(), 0, 60_000);
         range("maxBlock", maxBlock.toMillis(), 0, Integer.MAX_VALUE);
         range("maxRequestsInFlight", maxRequestsInFlight, 1, PartitionState.MAX_IN_FLIGHT);
+        range("retries", retries, 0, Integer.MAX_VALUE);
+        if (idempotent && acks != Acks.ALL) {
+            throw new IllegalArgumentException("idempotence requires acks ALL, not " + acks);
+        }
         Duration least = client.requestTimeout().plus(linger);
         if (deliveryTimeout.compareTo(least) < 0) {
             throw new IllegalArgumentException(
                     "deliveryTimeout must be at least requestTimeout + linger = " + least + ": " + deliveryTimeout);
         }
+    }
+
+    /** Retries until {@code deliveryTimeout}, and is idempotent if {@code acks} is {@link Acks#ALL}. */
+    public ProducerConfig(
+            ClientConfig client,
+            Acks acks,
+            int batchBytes,
+            int maxRequestBytes,
+            long bufferBytes,
+            Duration linger,
+            boolean adaptiveLinger,
+            CompressionCodec compression,
+            Duration maxBlock,
+            Duration deliveryTimeout,
+            int maxRequestsInFlight) {
+        this(
+                client,
+                acks,
+                batchBytes,
+                maxRequestBytes,
+                bufferBytes,
+                linger,
+                adaptiveLinger,
+                compression,
+                maxBlock,
+                deliveryTimeout,
+                maxRequestsInFlight,
+                acks == Acks.ALL,
+                Integer.MAX_VALUE);
+    }
+
+    /** Is idempotent, waits for all in-sync replicas, and retries until {@code deliveryTimeout}. */
+    public ProducerConfig(
+            ClientConfig client,
+            int batchBytes,
+            int maxRequestBytes,
+            long bufferBytes,
+            Duration linger,
+            boolean adaptiveLinger,
+            CompressionCodec compression,
+            Duration maxBlock,
+            Duration deliveryTimeout,
+            int maxRequestsInFlight) {
+        this(
+                client,
+                Acks.ALL,
+                batchBytes,
+                maxRequestBytes,
+                bufferBytes,
+                linger,
+                adaptiveLinger,
+                compression,
+                maxBlock,
+                deliveryTimeout,
+                maxRequestsInFlight);
     }
 
     private static void range(String name, long value, long min, long max) {

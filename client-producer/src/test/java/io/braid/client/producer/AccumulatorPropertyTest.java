@@ -45,8 +45,8 @@ class AccumulatorPropertyTest {
         World(long seed, boolean expiring) {
             this.random = new Random(seed);
             long deliveryNs = expiring ? 300 : 1_000_000_000_000L;
-            AccumulatorSettings settings =
-                    new AccumulatorSettings(700, 1500, 10, random.nextBoolean(), deliveryNs, 5, 20, 100, true);
+            AccumulatorSettings settings = new AccumulatorSettings(
+                    700, 1500, 10, random.nextBoolean(), deliveryNs, 5, Integer.MAX_VALUE, 20, 100, true);
             accumulator = new Accumulator(settings, pool, bound -> random.nextInt(bound));
             accumulator.reroute(table());
             topic = accumulator.newTopic(table().topic("t").orElseThrow());

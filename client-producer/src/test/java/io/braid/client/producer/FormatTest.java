@@ -21,7 +21,9 @@ class FormatTest {
     private final BufferPool pool = new BufferPool(new UnpooledByteBufAllocator(false, true), 10 << 20, 4096);
 
     private final Accumulator accumulator = new Accumulator(
-            new AccumulatorSettings(64 << 10, 1 << 20, 0, false, 1_000_000_000, 5, 10, 100, true), pool, bound -> 0);
+            new AccumulatorSettings(64 << 10, 1 << 20, 0, false, 1_000_000_000, 5, Integer.MAX_VALUE, 10, 100, true),
+            pool,
+            bound -> 0);
 
     private Batch only() {
         accumulator.identity(new ProducerIdentity(42, (short) 3));

@@ -3,6 +3,7 @@ package io.braid.client.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.client.ClusterClient;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -12,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -21,6 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of records when brokers fail, answer late, or refuse. */
 class ProducerFailuresTest {
@@ -129,6 +134,84 @@ class ProducerFailuresTest {
                 .doesNotContain(100)
                 .isSorted();
         assertThat(brokers.get(0).acks()).containsExactly("0");
+    }
+
+    /** The request timeout is long, so that only the script causes retries. */
+    private ProducerBuilder<byte[], Integer> withRetries(int retries) {
+        return builder().client(c -> c.requestTimeout(Duration.ofMinutes(1))).retries(retries);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "2, true", "0, false", "2, false"})
+    void batchFailsWhenItsRetriesAreExhaustedAndLaterBatchesSucceed(int retries, boolean idempotent) throws Exception {
+        brokers.get(0)
+                .script(request -> request >= 1 && request <= 1 + retries ? Errors.NOT_ENOUGH_REPLICAS : Errors.NONE);
+        try (Producer<byte[], Integer> producer =
+                withRetries(retries).idempotent(idempotent).build()) {
+            awaitAll(send(producer, 0, 1));
+
+            assertThatThrownBy(() -> awaitAll(send(producer, 100, 101)))
+                    .hasCauseInstanceOf(NotEnoughReplicasException.class);
+            assertThat(brokers.get(0).produced()).isEqualTo(2 + retries);
+
+            awaitAll(send(producer, 1, 20));
+        }
+        expectLog(20);
+        assertThat(brokers.get(0).partition.producers()).as("known producers").isEqualTo(idempotent ? 1 : 0);
+        assertThat(brokers.get(0).acks()).containsExactly("-1");
+    }
+
+    @Test
+    void batchWithoutResponseIsNotResentWithoutRetries() throws Exception {
+        brokers.get(0).script(request -> request == 0 ? null : Errors.NONE);
+        try (Producer<byte[], Integer> producer = builder().retries(0).build()) {
+            assertThatThrownBy(() -> awaitAll(send(producer, 0, 1))).hasCauseInstanceOf(RetriableException.class);
+        }
+        expectLog(0);
+    }
+
+    @Test
+    void featuresThatNeedIdempotenceAreRejectedWithoutIt() {
+        assertThatThrownBy(() -> builder().idempotent(true).acks(Acks.LEADER).build())
+                .hasMessage("idempotence requires acks ALL, not LEADER");
+        assertThatThrownBy(() -> builder().idempotent(false).buildTransactional("id"))
+                .hasMessage("transactions require idempotence");
+        try (Producer<byte[], Integer> producer = builder().idempotent(false).build()) {
+            assertThatThrownBy(() -> producer.sendIfEndIs(0, new ProducerRecord<>("t", null, 1)))
+                    .hasMessage("a conditional append requires idempotence");
+        }
+    }
+
+    @Test
+    void releasedTopicLeavesTheRoutingTable() throws Exception {
+        try (ClusterClient cluster = ClusterClient.open(withRetries(0).config().client())) {
+            cluster.use("t").get(60, TimeUnit.SECONDS);
+            assertThat(cluster.eventLoop().submit(cluster::routing).get().topics())
+                    .containsExactly("t");
+
+            cluster.release("t");
+
+            assertThat(cluster.eventLoop().submit(cluster::routing).get().topics())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void shortConfigConstructorUsesTheBuildersDefaults() {
+        ProducerConfig built = builder().config();
+
+        assertThat(new ProducerConfig(
+                        built.client(),
+                        built.batchBytes(),
+                        built.maxRequestBytes(),
+                        built.bufferBytes(),
+                        built.linger(),
+                        built.adaptiveLinger(),
+                        built.compression(),
+                        built.maxBlock(),
+                        built.deliveryTimeout(),
+                        built.maxRequestsInFlight()))
+                .isEqualTo(built);
     }
 
     @Test

@@ -16,7 +16,8 @@ class SharedAccumulatorTest {
 
     private final BufferPool pool = new BufferPool(new UnpooledByteBufAllocator(false, true), 64 << 10, 4096);
     private final SharedAccumulator shared = new SharedAccumulator(new Accumulator(
-            new AccumulatorSettings(1 << 20, 1 << 20, 0, false, 3_600_000_000_000L, 5, 10, 100, true),
+            new AccumulatorSettings(
+                    1 << 20, 1 << 20, 0, false, 3_600_000_000_000L, 5, Integer.MAX_VALUE, 10, 100, true),
             pool,
             bound -> 0));
 

@@ -15,7 +15,8 @@ class StickyPartitionTest {
     void recordsFillABatchBeforeTheyGoElsewhere() {
         BufferPool pool = new BufferPool(new UnpooledByteBufAllocator(false, true), 1 << 20, 4096);
         Accumulator accumulator = new Accumulator(
-                new AccumulatorSettings(BATCH_BYTES, 1 << 20, 0, false, 1_000_000_000, 5, 10, 100, true),
+                new AccumulatorSettings(
+                        BATCH_BYTES, 1 << 20, 0, false, 1_000_000_000, 5, Integer.MAX_VALUE, 10, 100, true),
                 pool,
                 bound -> 0);
         int[] leaders = new int[PARTITIONS];

@@ -4,4 +4,7 @@
  * (JoinGroup and SyncGroup) say what is to be sent and what happened, {@code CommitQueue} in which order offsets are committed.
  * All of it is owned by the client's event loop.
  */
+@Internal(except = {ClassicAssignor.class, GroupConfig.class, GroupProtocol.class})
 package io.braid.client.consumer.group;
+
+import io.braid.client.Internal;

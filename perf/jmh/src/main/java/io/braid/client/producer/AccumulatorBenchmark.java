@@ -43,8 +43,8 @@ public class AccumulatorBenchmark {
 
     @Setup(Level.Iteration)
     public void open() {
-        AccumulatorSettings settings =
-                new AccumulatorSettings(64 << 10, 1 << 20, 5_000_000, true, 120_000_000_000L, 5, 1, 1, true);
+        AccumulatorSettings settings = new AccumulatorSettings(
+                64 << 10, 1 << 20, 5_000_000, true, 120_000_000_000L, 5, Integer.MAX_VALUE, 1, 1, true);
         BufferPool pool = new BufferPool(PooledByteBufAllocator.DEFAULT, 32 << 20, 256 << 10);
         accumulator = new Accumulator(settings, pool, bound -> 0);
         RoutingTable table = table();
