@@ -104,11 +104,15 @@ final class ClientOptions {
         return (properties.containsKey(key) || security.properties().containsKey(key)) && ClientSecurity.isOne(key);
     }
 
-    /** Names what was given in vain, one a line. */
-    void tellUnused(Console console, List<String> keys) {
-        keys.stream()
-                .filter(properties::containsKey)
-                .forEach(key -> console.error("--property " + key + " has no effect on this command"));
+    /** Prints the warnings, by key, that concern settings from {@code --property} or {@code --command-config}. */
+    void warn(Console console, Map<String, String> warnings) {
+        warnings.forEach((key, warning) -> {
+            if (properties.containsKey(key)) {
+                console.error("--property " + key + " " + warning);
+            } else if (security.properties().containsKey(key)) {
+                console.error(key + " in --command-config " + warning);
+            }
+        });
     }
 
     /**

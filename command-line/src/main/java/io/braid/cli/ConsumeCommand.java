@@ -112,7 +112,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 MAX_WAIT_MS,
                 ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
                 PATIENCE_MS));
-        options.tellUnused(console, KafkaSettings.apply(settings, builder));
+        options.warn(console, KafkaSettings.apply(settings, builder));
         return new ConsumerSource(builder);
     }
 

@@ -1,57 +1,102 @@
 package io.braid.cli;
 
-import java.io.BufferedReader;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
-import java.io.Reader;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * Input that says by a byte order mark that it is text, as files of Windows' editors do: read as UTF-8, without the mark, and with {@code \n}
- * for {@code \r\n}. Confined to one thread.
+ * Converts text that starts with a byte order mark to UTF-8 without the mark, and {@code \r\n} to {@code \n}.
+ *
+ * <p>Binary data can start with the same bytes, so the first line decides: unless it is text, the whole input is left unchanged.
+ * A later line that cannot be decoded keeps its bytes. Confined to one thread.
  */
 final class MarkedText extends InputStream {
-    private static final int[] UTF_8 = {0xEF, 0xBB, 0xBF};
-    private static final int[] UTF_16LE = {0xFF, 0xFE};
-    private static final int[] UTF_16BE = {0xFE, 0xFF};
+    private static final List<Charset> CHARSETS =
+            List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
+    private static final int MAX_MARK_BYTES = 3;
+    private static final char ESCAPE = 0x1B;
 
-    private final Reader text;
-    private byte[] bytes = {};
-    private int position;
+    private final InputStream in;
+    private final Charset charset;
+    private final byte[] newline;
+    private final int maxLineBytes;
+    private ByteBuffer converted = ByteBuffer.allocate(0);
 
-    private MarkedText(InputStream in, Charset charset) {
-        this.text = new BufferedReader(new InputStreamReader(in, charset.newDecoder()));
+    private MarkedText(InputStream in, Charset charset, int maxLineBytes) {
+        this.in = new BufferedInputStream(in);
+        this.charset = charset;
+        this.newline = "\n".getBytes(charset);
+        this.maxLineBytes = maxLineBytes;
     }
 
-    /** The input itself, unless it begins with a mark. Reads no further than that takes. */
-    static InputStream of(InputStream in) throws IOException {
-        PushbackInputStream all = new PushbackInputStream(in, UTF_8.length);
-        if (skip(all, UTF_8)) {
-            return new MarkedText(all, StandardCharsets.UTF_8);
+    /**
+     * Returns the converted input if it is marked text, and the unchanged input otherwise. Waits for the first line only if the
+     * input starts with a mark.
+     *
+     * @param maxLineBytes the longest line to convert, in the input's encoding
+     */
+    static InputStream of(InputStream in, int maxLineBytes) throws IOException {
+        PushbackInputStream all = new PushbackInputStream(in, MAX_MARK_BYTES);
+        for (Charset charset : CHARSETS) {
+            if (skip(all, mark(charset))) {
+                return new MarkedText(all, charset, maxLineBytes).start();
+            }
         }
-        if (skip(all, UTF_16LE)) {
-            return new MarkedText(all, StandardCharsets.UTF_16LE);
-        }
-        return skip(all, UTF_16BE) ? new MarkedText(all, StandardCharsets.UTF_16BE) : all;
+        return all;
     }
 
-    private static boolean skip(PushbackInputStream in, int... mark) throws IOException {
-        byte[] read = new byte[mark.length];
+    private static byte[] mark(Charset charset) {
+        return "\uFEFF".getBytes(charset);
+    }
+
+    private static boolean skip(PushbackInputStream in, byte[] mark) throws IOException {
         for (int i = 0; i < mark.length; i++) {
             int next = in.read();
-            if (next != mark[i]) {
+            if (next != Byte.toUnsignedInt(mark[i])) {
                 if (next >= 0) {
                     in.unread(next);
                 }
-                in.unread(read, 0, i);
+                in.unread(mark, 0, i);
                 return false;
             }
-            read[i] = (byte) next;
         }
         return true;
+    }
+
+    private InputStream start() throws IOException {
+        byte[] first = readLine();
+        if (isText(first)) {
+            converted = convert(first);
+            return this;
+        }
+        InputStream consumed =
+                new SequenceInputStream(new ByteArrayInputStream(mark(charset)), new ByteArrayInputStream(first));
+        return new SequenceInputStream(consumed, in);
+    }
+
+    /** Almost any bytes decode as UTF-16, so a final single-byte newline also indicates binary data. */
+    private boolean isText(byte[] line) {
+        boolean foreignNewline = line.length > 0 && line[line.length - 1] == '\n' && !endsWithNewline(line);
+        return line.length <= maxLineBytes
+                && !foreignNewline
+                && decode(line)
+                        .filter(text -> text.chars().noneMatch(MarkedText::isBinary))
+                        .isPresent();
+    }
+
+    private static boolean isBinary(int c) {
+        return c < ' ' && !Character.isWhitespace(c) && c != ESCAPE;
     }
 
     @Override
@@ -65,33 +110,61 @@ final class MarkedText extends InputStream {
         if (length == 0) {
             return 0;
         }
-        if (position == bytes.length && !fill()) {
-            return -1;
+        if (!converted.hasRemaining()) {
+            byte[] line = readLine();
+            if (line.length == 0) {
+                return -1;
+            }
+            if (line.length > maxLineBytes) {
+                throw new IOException("a line is longer than " + maxLineBytes + " bytes");
+            }
+            converted = convert(line);
         }
-        int count = Math.min(length, bytes.length - position);
-        System.arraycopy(bytes, position, into, offset, count);
-        position += count;
+        int count = Math.min(length, converted.remaining());
+        converted.get(into, offset, count);
         return count;
     }
 
-    /** Takes up to a line feed, so that no pair of characters is cut, but of a long line only so much at a time. */
-    private boolean fill() throws IOException {
-        char[] chars = new char[8192];
-        int count = 0;
-        int next = text.read();
-        while (next >= 0) {
-            if (next == '\n' && count > 0 && chars[count - 1] == '\r') {
-                count--;
-            }
-            chars[count++] = (char) next;
-            boolean open = Character.isHighSurrogate((char) next) || next == '\r';
-            if (next == '\n' || (count >= chars.length - 1 && !open) || count == chars.length) {
+    /** Reads a line including its newline, or stops just beyond the limit. Returns no bytes at the end of the input. */
+    private byte[] readLine() throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        byte[] unit = new byte[newline.length];
+        while (line.size() <= maxLineBytes) {
+            int count = in.readNBytes(unit, 0, unit.length);
+            line.write(unit, 0, count);
+            if (count < unit.length || Arrays.equals(unit, newline)) {
                 break;
             }
-            next = text.read();
         }
-        bytes = new String(chars, 0, count).getBytes(StandardCharsets.UTF_8);
-        position = 0;
-        return count > 0;
+        return line.toByteArray();
+    }
+
+    private ByteBuffer convert(byte[] line) {
+        Optional<String> text = decode(line);
+        if (text.isPresent()) {
+            return ByteBuffer.wrap(text.get().replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        if (!endsWithNewline(line)) {
+            return ByteBuffer.wrap(line);
+        }
+        int end = line.length - newline.length;
+        line[end] = '\n';
+        return ByteBuffer.wrap(line, 0, end + 1);
+    }
+
+    private boolean endsWithNewline(byte[] line) {
+        int end = line.length - newline.length;
+        return end >= 0
+                && end % newline.length == 0
+                && Arrays.equals(line, end, line.length, newline, 0, newline.length);
+    }
+
+    private Optional<String> decode(byte[] line) {
+        try {
+            return Optional.of(
+                    charset.newDecoder().decode(ByteBuffer.wrap(line)).toString());
+        } catch (CharacterCodingException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.Serializer;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -24,8 +25,9 @@ import picocli.CommandLine.Parameters;
             "A line ends at a newline, which is not part of the record; a last line without one is a record too."
                     + " Lines without a key are spread over the partitions: a file comes back in order from a topic of"
                     + " one partition, or with --partition.",
-            "Input that begins with a byte order mark is text of Windows: it is written in UTF-8, without the mark and"
-                    + " the carriage returns at the ends of lines."
+            "Text that starts with a byte order mark (UTF-8 or UTF-16) is converted to UTF-8, without the mark and"
+                    + " without carriage returns before newlines. Bytes that are not text are stored unchanged. Use --raw"
+                    + " for binary data, which can resemble marked text."
         },
         sortOptions = false)
 final class ProduceCommand implements Callable<Integer> {
@@ -45,6 +47,9 @@ final class ProduceCommand implements Callable<Integer> {
             defaultValue = "",
             description = "Text between key and value of each line, such as :. Default: lines have no key.")
     private String keySeparator;
+
+    @Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
+    private boolean raw;
 
     @Option(names = "--partition", paramLabel = "N", description = "Partition. Default: by key, or spread.")
     private Optional<Integer> partition = Optional.empty();
@@ -83,7 +88,8 @@ final class ProduceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         byte[] separator = keySeparator.getBytes(StandardCharsets.UTF_8);
-        LineReader lines = new LineReader(MarkedText.of(console.in()), MAX_LINE_BYTES);
+        InputStream in = raw ? console.in() : MarkedText.of(console.in(), MAX_LINE_BYTES);
+        LineReader lines = new LineReader(in, MAX_LINE_BYTES);
         if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
             throw CliException.usage("--if-end-is takes an offset, 0 or more, and --acks all");
         }
@@ -113,7 +119,10 @@ final class ProduceCommand implements Callable<Integer> {
                 ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES,
                 ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES,
                 ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS));
-        options.tellUnused(console, KafkaSettings.apply(settings, builder));
+        options.warn(console, KafkaSettings.apply(settings, builder));
+        if (end.isPresent() && !builder.config().idempotent()) {
+            throw CliException.usage("--if-end-is requires acks=all and enable.idempotence=true");
+        }
         return builder.build();
     }
 

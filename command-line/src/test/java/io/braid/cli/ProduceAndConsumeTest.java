@@ -3,12 +3,19 @@ package io.braid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestNode;
+import io.braid.client.consumer.Consumer;
+import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.OffsetReset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,7 +48,11 @@ class ProduceAndConsumeTest {
     private record Run(int code, String out, String err) {}
 
     private static Run run(String input, String command) {
-        TestConsole console = new TestConsole(input.getBytes(StandardCharsets.UTF_8));
+        return run(input.getBytes(StandardCharsets.UTF_8), command);
+    }
+
+    private static Run run(byte[] input, String command) {
+        TestConsole console = new TestConsole(input);
         List<String> arguments = new ArrayList<>(List.of(command.split(" +")));
         arguments.addAll(List.of("--bootstrap", node.bootstrap()));
         int code = BraidCommand.run(
@@ -59,6 +70,7 @@ class ProduceAndConsumeTest {
         "one,  --acks 1",
         "none, --acks 0",
         "set,  --property acks=1 --property linger.ms=20 --property batch.size=2000",
+        "once, --property retries=1000 --property enable.idempotence=false --property max.in.flight.requests.per.connection=1",
         "zstd, --compression zstd --property request.timeout.ms=9000",
     })
     void everyLineComesBack(String topic, String options) {
@@ -101,10 +113,46 @@ class ProduceAndConsumeTest {
     void settingsWithoutEffectAreNamedAndTheRestIsDone() {
         run("", "topics create named --partitions 1");
 
-        Run produced = run("x\n", "produce named --property retries=3 --property client.id=me");
+        Run produced = run("x\n", "produce named --property send.buffer.bytes=3 --property client.id=me");
 
         assertThat(produced.code()).isZero();
-        assertThat(produced.err()).isEqualTo("braid: --property retries has no effect on this command\n");
+        assertThat(produced.err()).isEqualTo("braid: --property send.buffer.bytes has no effect on this command\n");
+    }
+
+    @Test
+    void settingsFromAFileAreReportedToo(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(directory.resolve("client.properties"), "linger.mss=1\nbatch.size=0\nretries=9\n");
+
+        assertThat(run("", "produce from-file --command-config " + file).err().lines())
+                .containsExactly(
+                        "braid: batch.size in --command-config is outside the supported range; using 1024",
+                        "braid: linger.mss in --command-config has no effect on this command");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "binary,     '',    fffe010203040a, fffe01020304",
+        "marked,     '',    efbbbf610d0a,   61",
+        "raw-utf-8,  --raw, efbbbf610d0a,   efbbbf610d",
+        "raw-utf-16, --raw, feff0061000a,   feff006100",
+    })
+    void onlyMarkedTextIsConverted(String topic, String flag, String input, String stored) {
+        run("", "topics create " + topic + " --partitions 1");
+
+        assertThat(run(HexFormat.of().parseHex(input), "produce " + topic + " " + flag)
+                        .code())
+                .isZero();
+
+        try (Consumer<byte[], byte[]> consumer = Consumer.builder(
+                        node.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
+                .offsetReset(OffsetReset.earliest())
+                .build()) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            assertThat(consumer.poll(Duration.ofMinutes(1)))
+                    .extracting(record -> HexFormat.of().formatHex(record.value()))
+                    .containsExactly(stored);
+        }
     }
 
     @Test
@@ -114,6 +162,9 @@ class ProduceAndConsumeTest {
                         ExitCode.USAGE,
                         "",
                         "braid: Invalid value soon for configuration linger.ms: Not a number of type LONG\n"));
+        assertThat(run("x\n", "produce t --if-end-is 0 --property enable.idempotence=false")
+                        .code())
+                .isEqualTo(ExitCode.USAGE);
         assertThat(run("", "consume t --property security.protocol=TLS").code()).isEqualTo(ExitCode.USAGE);
     }
 }

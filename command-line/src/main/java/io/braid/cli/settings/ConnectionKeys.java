@@ -1,7 +1,5 @@
 package io.braid.cli.settings;
 
-import static io.braid.cli.settings.KafkaSettings.pause;
-
 import io.braid.client.ClientConfig;
 import java.time.Duration;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -15,8 +13,7 @@ final class ConnectionKeys {
 
     ConnectionKeys(KafkaSettings settings) {
         this.settings = settings;
-        this.requestTimeout =
-                pause(settings.takeOrDefault(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, Integer.class));
+        this.requestTimeout = settings.takeTimeOrDefault(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG);
     }
 
     Duration requestTimeout() {
@@ -33,15 +30,15 @@ final class ConnectionKeys {
         }
         client.requestTimeout(requestTimeout);
         settings.take(CommonClientConfigs.CLIENT_ID_CONFIG, String.class).ifPresent(client::clientId);
-        settings.take(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, Long.class)
-                .ifPresent(ms -> client.connectTimeout(pause(ms)));
-        settings.take(CommonClientConfigs.METADATA_MAX_AGE_CONFIG, Long.class)
-                .ifPresent(ms -> client.metadataMaxAge(pause(ms)));
-        long reconnectMaxMs = settings.takeOrDefault(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, Long.class);
-        long reconnectMs = settings.takeOrDefault(CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, Long.class);
-        client.reconnectBackoff(pause(Math.min(reconnectMs, reconnectMaxMs)), pause(reconnectMaxMs));
-        long retryMaxMs = settings.takeOrDefault(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG, Long.class);
-        long retryMs = settings.takeOrDefault(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, Long.class);
-        client.retryBackoff(pause(Math.min(retryMs, retryMaxMs)), pause(retryMaxMs));
+        settings.takeTime(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG)
+                .ifPresent(client::connectTimeout);
+        settings.takeTime(CommonClientConfigs.METADATA_MAX_AGE_CONFIG).ifPresent(client::metadataMaxAge);
+        Duration reconnectMax = settings.takeTimeOrDefault(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG);
+        client.reconnectBackoff(
+                settings.takeTimeOrDefault(CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, reconnectMax),
+                reconnectMax);
+        Duration retryMax = settings.takeTimeOrDefault(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG);
+        client.retryBackoff(
+                settings.takeTimeOrDefault(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, retryMax), retryMax);
     }
 }

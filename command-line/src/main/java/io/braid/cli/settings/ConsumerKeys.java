@@ -1,8 +1,5 @@
 package io.braid.cli.settings;
 
-import static io.braid.cli.settings.KafkaSettings.pause;
-import static io.braid.cli.settings.KafkaSettings.within;
-
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.OffsetReset;
 import io.braid.client.consumer.group.ClassicAssignor;
@@ -47,8 +44,7 @@ final class ConsumerKeys {
         settings.take(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, String.class)
                 .ifPresent(reset -> consumer.offsetReset(offsetReset(reset)));
         settings.take(ConsumerConfig.CHECK_CRCS_CONFIG, Boolean.class).ifPresent(consumer::checkCrc);
-        settings.take(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Integer.class)
-                .ifPresent(ms -> consumer.apiTimeout(pause(ms)));
+        settings.takeTime(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG).ifPresent(consumer::apiTimeout);
         String rack = settings.takeOrDefault(ConsumerConfig.CLIENT_RACK_CONFIG, String.class);
         consumer.rack(rack);
         settings.take(ConsumerConfig.GROUP_ID_CONFIG, String.class)
@@ -57,19 +53,17 @@ final class ConsumerKeys {
     }
 
     private void fetches(ConsumerBuilder<?, ?> consumer) {
-        settings.take(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, Integer.class)
-                .ifPresent(bytes -> consumer.fetchMinBytes(Math.min(bytes, MAX_FETCH_BYTES)));
-        settings.take(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, Integer.class).ifPresent(bytes -> {
-            int most = within(MIN_FETCH_BYTES, bytes, MAX_FETCH_BYTES);
-            consumer.fetchMaxBytes(most).prefetchBytes(Math.max(MIN_PREFETCH_BYTES, 2L * most));
-        });
-        settings.take(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, Integer.class)
-                .ifPresent(bytes -> consumer.partitionMaxBytes(within(MIN_FETCH_BYTES, bytes, MAX_FETCH_BYTES)));
+        settings.takeWithin(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 0, MAX_FETCH_BYTES)
+                .ifPresent(bytes -> consumer.fetchMinBytes((int) bytes));
+        settings.takeWithin(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MIN_FETCH_BYTES, MAX_FETCH_BYTES)
+                .ifPresent(bytes ->
+                        consumer.fetchMaxBytes((int) bytes).prefetchBytes(Math.max(MIN_PREFETCH_BYTES, 2 * bytes)));
+        settings.takeWithin(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, MIN_FETCH_BYTES, MAX_FETCH_BYTES)
+                .ifPresent(bytes -> consumer.partitionMaxBytes((int) bytes));
         // The broker has to answer before the request is given up.
-        consumer.fetchMaxWait(within(
-                Duration.ZERO,
-                settings.takeOrDefault(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Integer.class),
-                connection.requestTimeout().minusMillis(1)));
+        long maxWaitMs = connection.requestTimeout().toMillis() - 1;
+        consumer.fetchMaxWait(
+                Duration.ofMillis(settings.takeOrDefaultWithin(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 0, maxWaitMs)));
     }
 
     private static OffsetReset offsetReset(String text) {
@@ -83,8 +77,7 @@ final class ConsumerKeys {
 
     private void group(ConsumerBuilder<?, ?> consumer, String id, String rack) {
         settings.take(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, Boolean.class).ifPresent(consumer::autoCommit);
-        settings.take(ConsumerConfig.AUTO_COMMIT_INTERVAL_MS_CONFIG, Integer.class)
-                .ifPresent(ms -> consumer.autoCommitInterval(pause(ms)));
+        settings.takeTime(ConsumerConfig.AUTO_COMMIT_INTERVAL_MS_CONFIG).ifPresent(consumer::autoCommitInterval);
         consumer.group(id, member -> {
             if (!rack.isEmpty()) {
                 member.rackId(rack);
@@ -98,13 +91,12 @@ final class ConsumerKeys {
         settings.take(ConsumerConfig.GROUP_PROTOCOL_CONFIG, String.class)
                 .ifPresent(protocol -> member.protocol(GroupProtocol.valueOf(protocol.toUpperCase(Locale.ROOT))));
         settings.take(ConsumerConfig.GROUP_REMOTE_ASSIGNOR_CONFIG, String.class).ifPresent(member::serverAssignor);
-        settings.take(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, Integer.class)
-                .ifPresent(ms -> member.maxPollInterval(pause(ms)));
-        int sessionMs = settings.takeOrDefault(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, Integer.class);
-        int heartbeatMs = settings.takeOrDefault(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, Integer.class);
-        Duration session = within(Duration.ofMillis(3), sessionMs, Duration.ofMillis(Integer.MAX_VALUE));
+        settings.takeTime(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG).ifPresent(member::maxPollInterval);
+        Duration session = Duration.ofMillis(
+                settings.takeOrDefaultWithin(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 3, Integer.MAX_VALUE));
         member.sessionTimeout(session)
-                .heartbeatInterval(within(Duration.ofMillis(1), heartbeatMs, session.dividedBy(3)));
+                .heartbeatInterval(
+                        settings.takeTimeOrDefault(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, session.dividedBy(3)));
         List<String> assignors =
                 settings.takeClasses(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, ASSIGNORS.keySet());
         if (!assignors.isEmpty()) {

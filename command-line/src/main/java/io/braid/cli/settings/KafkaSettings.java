@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -15,13 +16,14 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * What was set, by Kafka's names. Kafka's definitions say what is a value of a key; where Braid's clients allow less than Kafka does,
- * the nearest value that they take is used. Used once, by one thread.
+ * the nearest supported value is used and reported. Used once, by one thread.
  */
 public final class KafkaSettings {
     private static final Duration LONGEST_PAUSE = Duration.ofDays(7);
 
     private final ConfigDef definitions;
     private final Map<String, String> left;
+    private final Map<String, String> warnings = new TreeMap<>();
 
     private KafkaSettings(ConfigDef definitions, Map<String, String> given) {
         this.definitions = definitions;
@@ -31,20 +33,25 @@ public final class KafkaSettings {
     /**
      * Has a client work as it is set.
      *
-     * @return the keys without effect: they have no counterpart, or none beside the others
+     * @return a warning for each key that has no effect or whose value was adjusted, sorted by key
      * @throws ConfigException when a key has a wrong value, or asks for what cannot be had
      */
-    public static List<String> apply(Map<String, String> given, ProducerBuilder<?, ?> producer) {
+    public static Map<String, String> apply(Map<String, String> given, ProducerBuilder<?, ?> producer) {
         KafkaSettings settings = new KafkaSettings(ProducerConfig.configDef(), given);
         new ProducerKeys(settings).applyTo(producer);
-        return List.copyOf(settings.left.keySet());
+        return settings.warnings();
     }
 
     /** Likewise. */
-    public static List<String> apply(Map<String, String> given, ConsumerBuilder<?, ?> consumer) {
+    public static Map<String, String> apply(Map<String, String> given, ConsumerBuilder<?, ?> consumer) {
         KafkaSettings settings = new KafkaSettings(ConsumerConfig.configDef(), given);
         new ConsumerKeys(settings).applyTo(consumer);
-        return List.copyOf(settings.left.keySet());
+        return settings.warnings();
+    }
+
+    private Map<String, String> warnings() {
+        left.keySet().forEach(key -> warnings.put(key, "has no effect on this command"));
+        return warnings;
     }
 
     boolean has(String key) {
@@ -87,16 +94,32 @@ public final class KafkaSettings {
         }
     }
 
-    static int within(int min, int value, int max) {
-        return Math.max(min, Math.min(value, max));
+    /** Takes a number, if it is given, and moves it into the supported range. */
+    OptionalLong takeWithin(String key, long min, long max) {
+        return has(key) ? OptionalLong.of(takeOrDefaultWithin(key, min, max)) : OptionalLong.empty();
     }
 
-    static Duration within(Duration min, long valueMs, Duration max) {
-        return Duration.ofMillis(Math.max(min.toMillis(), Math.min(valueMs, max.toMillis())));
+    /** Takes a number or Kafka's default, and moves it into the supported range. */
+    long takeOrDefaultWithin(String key, long min, long max) {
+        boolean given = has(key);
+        long value = takeOrDefault(key, Number.class).longValue();
+        long supported = Math.max(min, Math.min(value, max));
+        if (given && supported != value) {
+            warnings.put(key, "is outside the supported range; using " + supported);
+        }
+        return supported;
     }
 
-    /** A time that Braid's clients want to be above zero, and not without end. */
-    static Duration pause(long valueMs) {
-        return within(Duration.ofMillis(1), valueMs, LONGEST_PAUSE);
+    /** Takes a time in milliseconds, if it is given. Braid's clients require times to be positive and finite. */
+    Optional<Duration> takeTime(String key) {
+        return has(key) ? Optional.of(takeTimeOrDefault(key)) : Optional.empty();
+    }
+
+    Duration takeTimeOrDefault(String key) {
+        return takeTimeOrDefault(key, LONGEST_PAUSE);
+    }
+
+    Duration takeTimeOrDefault(String key, Duration max) {
+        return Duration.ofMillis(takeOrDefaultWithin(key, 1, max.toMillis()));
     }
 }

@@ -1,7 +1,5 @@
 package io.braid.cli.settings;
 
-import static io.braid.cli.settings.KafkaSettings.within;
-
 import io.braid.client.producer.Acks;
 import io.braid.client.producer.CompressionCodec;
 import io.braid.client.producer.Partitioner;
@@ -19,9 +17,9 @@ final class ProducerKeys {
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int MAX_BATCH_BYTES = 512 << 20;
     private static final long MIN_BUFFER_BYTES = 256 << 10;
+    private static final long MAX_BUFFER_BYTES = 1L << 40;
     private static final int MAX_REQUESTS_IN_FLIGHT = 5;
-    private static final Duration MAX_LINGER = Duration.ofMinutes(1);
-    private static final Duration MAX_BLOCK = Duration.ofMillis(Integer.MAX_VALUE);
+    private static final long MAX_LINGER_MS = 60_000;
 
     private final KafkaSettings settings;
     private final ConnectionKeys connection;
@@ -34,14 +32,26 @@ final class ProducerKeys {
     void applyTo(ProducerBuilder<?, ?> producer) {
         settings.refuse(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "records are written without transactions");
         producer.client(connection::applyTo);
-        settings.take(ProducerConfig.ACKS_CONFIG, String.class).ifPresent(acks -> producer.acks(acks(acks)));
+        delivery(producer);
         settings.take(ProducerConfig.COMPRESSION_TYPE_CONFIG, String.class)
                 .ifPresent(codec -> producer.compression(CompressionCodec.valueOf(codec.toUpperCase(Locale.ROOT))));
         sizes(producer);
         times(producer);
-        settings.take(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, Integer.class)
-                .ifPresent(count -> producer.maxRequestsInFlight(Math.min(count, MAX_REQUESTS_IN_FLIGHT)));
+        settings.takeWithin(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1, MAX_REQUESTS_IN_FLIGHT)
+                .ifPresent(count -> producer.maxRequestsInFlight((int) count));
         partitioner(producer);
+    }
+
+    private void delivery(ProducerBuilder<?, ?> producer) {
+        Acks acks = acks(settings.takeOrDefault(ProducerConfig.ACKS_CONFIG, String.class));
+        producer.acks(acks);
+        settings.take(ProducerConfig.RETRIES_CONFIG, Integer.class).ifPresent(producer::retries);
+        settings.take(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, Boolean.class).ifPresent(enabled -> {
+            if (enabled && acks != Acks.ALL) {
+                throw new ConfigException(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true, "requires acks=all");
+            }
+            producer.idempotent(enabled);
+        });
     }
 
     private static Acks acks(String text) {
@@ -54,23 +64,21 @@ final class ProducerKeys {
 
     /** A batch has to fit into a request, and two into the buffer. */
     private void sizes(ProducerBuilder<?, ?> producer) {
-        int requestBytes = settings.takeOrDefault(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Integer.class);
-        int batchBytes = settings.takeOrDefault(ProducerConfig.BATCH_SIZE_CONFIG, Integer.class);
-        long bufferBytes = settings.takeOrDefault(ProducerConfig.BUFFER_MEMORY_CONFIG, Long.class);
-        int request = within(MIN_BATCH_BYTES, requestBytes, MAX_BATCH_BYTES);
-        int batch = within(MIN_BATCH_BYTES, batchBytes, request);
-        producer.maxRequestBytes(request)
-                .batchBytes(batch)
-                .bufferBytes(Math.max(bufferBytes, Math.max(MIN_BUFFER_BYTES, 2L * batch)));
+        int request = (int)
+                settings.takeOrDefaultWithin(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
+        int batch = (int) settings.takeOrDefaultWithin(ProducerConfig.BATCH_SIZE_CONFIG, MIN_BATCH_BYTES, request);
+        long buffer = settings.takeOrDefaultWithin(
+                ProducerConfig.BUFFER_MEMORY_CONFIG, Math.max(MIN_BUFFER_BYTES, 2L * batch), MAX_BUFFER_BYTES);
+        producer.maxRequestBytes(request).batchBytes(batch).bufferBytes(buffer);
     }
 
     /** A delivery has to have time for a batch to fill and to be answered; where its time is not given, it grows with those. */
     private void times(ProducerBuilder<?, ?> producer) {
-        settings.take(ProducerConfig.MAX_BLOCK_MS_CONFIG, Long.class)
-                .ifPresent(ms -> producer.maxBlock(within(Duration.ZERO, ms, MAX_BLOCK)));
+        settings.takeWithin(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0, Integer.MAX_VALUE)
+                .ifPresent(ms -> producer.maxBlock(Duration.ofMillis(ms)));
         boolean lingers = settings.has(ProducerConfig.LINGER_MS_CONFIG);
         Duration linger =
-                within(Duration.ZERO, settings.takeOrDefault(ProducerConfig.LINGER_MS_CONFIG, Long.class), MAX_LINGER);
+                Duration.ofMillis(settings.takeOrDefaultWithin(ProducerConfig.LINGER_MS_CONFIG, 0, MAX_LINGER_MS));
         if (lingers) {
             producer.linger(linger);
         }

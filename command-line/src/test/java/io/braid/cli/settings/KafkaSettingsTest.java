@@ -10,7 +10,6 @@ import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.Serializer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
@@ -18,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaSettingsTest {
+    private static final String NO_EFFECT = "has no effect on this command";
+
     private static ProducerBuilder<byte[], byte[]> producer() {
         return Producer.builder("127.0.0.1:1", Serializer.bytes(), Serializer.bytes());
     }
@@ -60,13 +61,17 @@ class KafkaSettingsTest {
                 "compression.type=zstd                    | compression=ZSTD,",
                 "delivery.timeout.ms=600000               | deliveryTimeout=PT10M,",
                 "request.timeout.ms=200000                | deliveryTimeout=PT3M20.005S,",
-                "max.in.flight.requests.per.connection=1  | maxRequestsInFlight=1]",
-                "max.in.flight.requests.per.connection=99 | maxRequestsInFlight=5]",
+                "max.in.flight.requests.per.connection=1  | maxRequestsInFlight=1,",
+                "max.in.flight.requests.per.connection=99 | maxRequestsInFlight=5,",
+                "retries=3                                | idempotent=true, retries=3]",
+                "enable.idempotence=false                 | idempotent=false,",
+                "enable.idempotence=true acks=-1          | idempotent=true,",
+                "acks=1                                   | idempotent=false,",
             })
     void settingsOfProducersHaveTheirCounterparts(String given, String expected) {
         ProducerBuilder<byte[], byte[]> producer = producer();
 
-        assertThat(KafkaSettings.apply(settings(given), producer)).isEmpty();
+        assertThat(KafkaSettings.apply(settings(given), producer)).doesNotContainValue(NO_EFFECT);
 
         assertThat(producer.config().toString()).contains(expected);
     }
@@ -97,7 +102,7 @@ class KafkaSettingsTest {
     void settingsOfConsumersHaveTheirCounterparts(String given, String expected) {
         ConsumerBuilder<byte[], byte[]> consumer = consumer();
 
-        assertThat(KafkaSettings.apply(settings(given), consumer)).isEmpty();
+        assertThat(KafkaSettings.apply(settings(given), consumer)).doesNotContainValue(NO_EFFECT);
 
         assertThat(consumer.config().toString()).contains(expected);
     }
@@ -126,11 +131,23 @@ class KafkaSettingsTest {
 
     @Test
     void whatHasNoCounterpartIsNamed() {
-        assertThat(KafkaSettings.apply(settings("retries=3 linger.ms=1 linger.mss=1 ssl.protocol=TLSv1.3"), producer()))
-                .isEqualTo(List.of("linger.mss", "retries", "ssl.protocol"));
+        assertThat(KafkaSettings.apply(
+                        settings("send.buffer.bytes=3 linger.ms=1 linger.mss=1 ssl.protocol=TLSv1.3"), producer()))
+                .isEqualTo(Map.of("linger.mss", NO_EFFECT, "send.buffer.bytes", NO_EFFECT, "ssl.protocol", NO_EFFECT));
         assertThat(KafkaSettings.apply(settings("session.timeout.ms=9000 metrics.num.samples=2"), consumer()))
                 .as("without a group")
-                .isEqualTo(List.of("metrics.num.samples", "session.timeout.ms"));
+                .isEqualTo(Map.of("metrics.num.samples", NO_EFFECT, "session.timeout.ms", NO_EFFECT));
+    }
+
+    @Test
+    void adjustedValuesAreReported() {
+        String using = "is outside the supported range; using ";
+
+        assertThat(KafkaSettings.apply(
+                        settings("linger.ms=90000 max.request.size=500 buffer.memory=1000000"), producer()))
+                .isEqualTo(Map.of("linger.ms", using + 60000, "max.request.size", using + 1024));
+        assertThat(KafkaSettings.apply(settings("fetch.max.wait.ms=900 request.timeout.ms=600"), consumer()))
+                .isEqualTo(Map.of("fetch.max.wait.ms", using + 599));
     }
 
     @ParameterizedTest
@@ -142,6 +159,7 @@ class KafkaSettingsTest {
                 "compression.type=rar        | Invalid value rar for configuration compression.type: String must be one of: none, gzip, snappy, lz4, zstd",
                 "delivery.timeout.ms=5       | Invalid value 5 for configuration delivery.timeout.ms: must be at least request.timeout.ms and linger.ms together, 30005",
                 "security.protocol=SSL       | Invalid value SSL for configuration security.protocol: only PLAINTEXT can be used here",
+                "acks=1 enable.idempotence=true | Invalid value true for configuration enable.idempotence: requires acks=all",
                 "transactional.id=t          | transactional.id cannot be used here: records are written without transactions",
                 "interceptor.classes=a.B     | interceptor.classes cannot be used here: records go as they are",
                 "partitioner.class=a.B       | partitioner.class cannot be used here: the only one is org.apache.kafka.clients.producer.RoundRobinPartitioner",
