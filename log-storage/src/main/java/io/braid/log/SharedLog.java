@@ -295,6 +295,7 @@ public final class SharedLog implements AutoCloseable {
         int active = tail.active() == null ? -1 : tail.active().ordinal();
         return new PartitionRetention(
                 tables.partitions.snapshot(),
+                tables.transactions.snapshot(),
                 views.index(),
                 segments.list().all(),
                 oldest,

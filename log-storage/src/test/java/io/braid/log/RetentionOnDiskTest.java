@@ -35,7 +35,7 @@ class RetentionOnDiskTest {
         @Override
         public Retention of(Uuid topic) {
             long t = topic.getMostSignificantBits();
-            return new Retention(ms.getOrDefault(t, -1L), bytes.getOrDefault(t, -1L));
+            return new Retention(ms.getOrDefault(t, -1L), bytes.getOrDefault(t, -1L), 0, SEGMENT_BYTES);
         }
     }
 
@@ -227,6 +227,25 @@ class RetentionOnDiskTest {
     }
 
     @Test
+    void retainedHistoryIsLookedUpAgainOnlyAfterExpiryOrANewSegmentSetting() throws IOException {
+        RetentionPolicy policy = topic -> new Retention(HOUR_MS, -1, 10 * HOUR_MS, SEGMENT_BYTES);
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            log.nowMs = 1000 * HOUR_MS;
+            append(log, 1, log.nowMs - 3 * HOUR_MS);
+            append(log, 1, log.nowMs);
+            OldestRecords oldest = new OldestRecords();
+            assertThat(scan(log, log.log.index(), oldest).run(policy, log.nowMs)).isEmpty();
+
+            assertThat(scan(log, nowhere(log), oldest).run(policy, log.nowMs + HOUR_MS)).isEmpty();
+            assertThat(scan(log, log.log.index(), oldest)
+                            .run(topic -> new Retention(HOUR_MS, -1, HOUR_MS, SEGMENT_BYTES), log.nowMs))
+                    .containsExactly(new LogStartAdvance(1, 1, 0, 1));
+            assertThat(scan(log, log.log.index(), oldest).run(policy, log.nowMs + HOUR_MS + 1))
+                    .containsExactly(new LogStartAdvance(1, 1, 0, 2));
+        }
+    }
+
+    @Test
     void afterAStartOnlyPartitionsWithOldRecordsAreLookedUp() throws IOException {
         RetentionPolicy policy = new Policy(Map.of(1L, HOUR_MS, 2L, HOUR_MS), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
@@ -260,7 +279,7 @@ class RetentionOnDiskTest {
 
     private static PartitionRetention scan(LogFixture log, IndexSnapshot index, OldestRecords oldest) {
         return new PartitionRetention(
-                log.log.partitions().snapshot(), index, log.log.segments().all(), oldest, -1, smallestMs -> {});
+                log.log.partitions().snapshot(), log.log.transactions().snapshot(), index, log.log.segments().all(), oldest, -1, smallestMs -> {});
     }
 
     @Test

@@ -129,6 +129,7 @@ public final class TopicConfigs {
                 effective(TopicKeys.TIMESTAMP_BEFORE_MAX_MS, overrides, dynamic),
                 effective(TopicKeys.TIMESTAMP_AFTER_MAX_MS, overrides, dynamic),
                 effective(TopicKeys.SEGMENT_MS, overrides, dynamic),
+                effective(TopicKeys.SEGMENT_BYTES, overrides, dynamic),
                 effective(TopicKeys.COMPRESSION, overrides, dynamic),
                 compaction(overrides, dynamic));
     }

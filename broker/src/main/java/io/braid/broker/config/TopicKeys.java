@@ -36,14 +36,15 @@ public final class TopicKeys {
                             + " keeps everything.")
             .defaultFrom(TopicDefaultKeys.LOG_CLEANUP_POLICY);
     public static final ConfigKey<Long> RETENTION_MS = key(
-                    "retention.ms", whole(-1, Long.MAX_VALUE), "", "ms", "Age after which records go; -1 keeps them.")
+                    "retention.ms", whole(-1, Long.MAX_VALUE), "", "ms", "Minimum age at which records are deleted; -1 keeps them. See also segment.ms.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_MS);
     public static final ConfigKey<Long> RETENTION_BYTES = key(
                     "retention.bytes",
                     whole(Long.MIN_VALUE, Long.MAX_VALUE),
                     "",
                     "bytes",
-                    "Size of a partition above which its oldest records go; below 0 sets no limit.")
+                    "Size of a partition above which its oldest records are deleted; below 0 sets no limit. See also"
+ + " segment.bytes.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_BYTES);
     public static final ConfigKey<Long> DELETE_RETENTION_MS = key(
                     "delete.retention.ms",
@@ -121,9 +122,17 @@ public final class TopicKeys {
                     whole(1, Long.MAX_VALUE),
                     "",
                     "ms",
-                    "Age of the oldest record at which the shard's segment is sealed, so that retention and compaction"
-                            + " reach it.")
+                    "Retention keeps expired records up to this much older than the first retained record, as a Kafka"
+                            + " segment would. For a compacted topic, also the age at which the shard's segment is sealed.")
             .defaultFrom(NodeKeys.LOG_ROLL_MS);
+    public static final ConfigKey<Integer> SEGMENT_BYTES = key(
+                    "segment.bytes",
+                    integer(1 << 20, Integer.MAX_VALUE),
+                    "",
+                    "bytes",
+                    "Retention keeps up to this many bytes of expired records before the first retained record of a"
+                            + " partition, as a Kafka segment would.")
+            .defaultFrom(NodeKeys.LOG_SEGMENT_BYTES);
 
     public static final ConfigKey<Boolean> REMOTE_STORAGE_ENABLE = key(
             "remote.storage.enable",
@@ -177,7 +186,7 @@ public final class TopicKeys {
                     TIMESTAMP_TYPE,
                     TIMESTAMP_BEFORE_MAX_MS,
                     TIMESTAMP_AFTER_MAX_MS)
-            .section("Segments", "", SEGMENT_MS)
+            .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
             .section("Views", "Other topics, read as one: [views](views.md).", VIEW_OF, VIEW_RECORDS)
             .section("Only one value allowed", "", REMOTE_STORAGE_ENABLE)
             .section(
@@ -187,9 +196,6 @@ public final class TopicKeys {
                     like("compression.gzip.level", TopicDefaultKeys.COMPRESSION_GZIP_LEVEL),
                     like("compression.lz4.level", TopicDefaultKeys.COMPRESSION_LZ4_LEVEL),
                     like("compression.zstd.level", TopicDefaultKeys.COMPRESSION_ZSTD_LEVEL),
-                    key("segment.bytes", integer(1 << 20, Integer.MAX_VALUE), "", "bytes", "Size of a segment.")
-                            .defaultFrom(NodeKeys.LOG_SEGMENT_BYTES)
-                            .ignored(TopicDefaultKeys.SHARED_LOG),
                     key("segment.jitter.ms", whole(0, Long.MAX_VALUE), "0", "ms", "Random part of segment.ms.")
                             .ignored(TopicDefaultKeys.SHARED_LOG),
                     like("segment.index.bytes", TopicDefaultKeys.LOG_INDEX_SIZE_MAX_BYTES),

@@ -12,7 +12,8 @@ import io.braid.log.compact.TopicCompaction;
  * @param logAppendTime whether the broker sets the timestamps
  * @param timestampBeforeMaxMs how far a timestamp may lie in the past
  * @param timestampAfterMaxMs how far a timestamp may lie in the future
- * @param segmentMs age at which a segment that holds a record of the topic is sealed
+ * @param segmentMs time span of the expired records that retention keeps before the first retained one
+ * @param segmentBytes size of the expired records that retention keeps before the first retained one
  * @param compressionType a codec's name, or "producer" for whatever the producer chose
  * @param compaction how it is compacted if {@code compact}
  */
@@ -27,5 +28,6 @@ public record TopicSettings(
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
         long segmentMs,
+        int segmentBytes,
         String compressionType,
         TopicCompaction compaction) {}

@@ -130,10 +130,14 @@ final class ShardDeletions {
             return;
         }
         retaining = true;
+        int leaderEpoch = host.leaderEpoch();
         background.execute(() -> {
             List<LogStartAdvance> found = found(scan, policy, nowMs);
             host.thread().submitSurely(later -> {
                 retaining = false;
+                if (host.leaderEpoch() != leaderEpoch) {
+                    return; // the scanned batches may have been truncated and replaced
+                }
                 for (LogStartAdvance a : found) {
                     Uuid id = new Uuid(a.topicIdMsb(), a.topicIdLsb());
                     long stable = stableOffset(id, a.partition(), a.newLogStart());

@@ -203,7 +203,7 @@ public class PartitionIndex {
     /**
      * Retention by time: the oldest batch of which not all records are older than {@code cutoffMs}, by {@link BatchCursor#newestMs}.
      *
-     * <p>Looks at each batch before it that is in a segment sealed since then. Those are old, and behind the log start the next time.
+     * <p>Visits each earlier batch in segments that were sealed after the cutoff, because such a batch may lack a timestamp.
      */
     public Optional<BatchLocation> firstNotOlder(long cutoffMs, long fromOffset, long endOffset) throws IOException {
         Optional<BatchLocation> timed = firstWithTimestamp(cutoffMs, fromOffset, endOffset);

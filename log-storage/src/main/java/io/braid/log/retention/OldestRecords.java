@@ -9,15 +9,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How old the oldest records of a log's partitions are, as far as scans have found out. As long as they are young enough, their
- * partition need not be looked up again, which takes several reads of index files. 8 bytes a partition, by its row in the table. Used by
- * one scan at a time.
+ * Caches for each partition the timestamp that must expire before its log start offset can advance. Until then a scan skips
+ * the partition, whose lookup takes several reads of index files. 8 bytes per partition, by its row in the table. Used by one
+ * scan at a time.
  */
 public final class OldestRecords {
+    private static final long MIX = 0x9e3779b97f4a7c15L;
     private static final long MAX_SECONDS = (1L << 32) - 1;
 
     /** Of indexes, for each partition: beyond so many it is cheaper to look up what is left. */
     private static final int SURVEYED_ENTRIES = 16;
+    /** Marks the timestamp of a partition's first batch, which holds the log start offset under any segment settings. */
+    private static final long ANY_SETTINGS = -1;
 
     /** The time in seconds, rounded down, and below it the hash of whose it is; 0 where nothing is known. */
     private long[] rows = new long[0];
@@ -53,32 +56,43 @@ public final class OldestRecords {
         index.forEach(entry -> {
             int row = partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
             if (row >= 0 && partitions.logStartOffset(row) == entry.firstOffset()) {
-                found(partitions, row, index.batch(batches, entry.firstRow()).maxTimestamp());
+                long timestampMs = index.batch(batches, entry.firstRow()).maxTimestamp();
+ put(row, hash(partitions, row, entry.firstOffset(), ANY_SETTINGS), timestampMs);
             }
             return true;
         });
     }
 
-    /** The greatest timestamp of the batch at a partition's log start, in ms and rounded down to a second; 0 when it is not known. */
-    long timestampMs(PartitionTableSnapshot partitions, int row) {
-        boolean known = row < rows.length && (int) rows[row] == hash(partitions, row);
+    /** Returns the cached timestamp for a log start offset, in ms and rounded down to a second; 0 if there is none. */
+    long timestampMs(PartitionTableSnapshot partitions, int row, long logStartOffset, Retention retention) {
+        boolean known = row < rows.length
+                && ((int) rows[row] == hash(partitions, row, logStartOffset, settings(retention))
+                        || (int) rows[row] == hash(partitions, row, logStartOffset, ANY_SETTINGS));
         return known ? (rows[row] >>> 32) * 1000 : 0;
     }
 
-    /** Takes the greatest timestamp of the batch at a partition's log start. */
-    void found(PartitionTableSnapshot partitions, int row, long timestampMs) {
+    /** Caches the result of a lookup. It applies once the partition has the resulting log start offset. */
+    void found(PartitionTableSnapshot partitions, int row, Retention retention, RetentionRule.Expiry expiry) {
+        put(row, hash(partitions, row, expiry.logStartOffset(), settings(retention)), expiry.timestampMs());
+    }
+
+    private void put(int row, int hash, long timestampMs) {
         if (row >= rows.length) {
             rows = Arrays.copyOf(rows, Math.max(row + 1, rows.length + rows.length / 4));
         }
         long seconds = Math.max(0, Math.min(MAX_SECONDS, timestampMs / 1000));
-        rows[row] = (seconds << 32) | Integer.toUnsignedLong(hash(partitions, row));
+        rows[row] = (seconds << 32) | Integer.toUnsignedLong(hash);
     }
 
-    /** Rows get other partitions, and partitions other log starts. */
-    private static int hash(PartitionTableSnapshot partitions, int row) {
+    private static long settings(Retention retention) {
+        return retention.segmentMs() * MIX + retention.segmentBytes();
+    }
+
+    /** Detects stale entries: rows are reused, log start offsets advance, and settings change. */
+    private static int hash(PartitionTableSnapshot partitions, int row, long logStartOffset, long settings) {
         long hash = partitions.topicIdMsb(row) * 31 + partitions.topicIdLsb(row);
         hash = hash * 31 + partitions.partition(row);
-        hash = (hash * 31 + partitions.logStartOffset(row)) * 0x9e3779b97f4a7c15L;
-        return (int) (hash >>> 32);
+        hash = (hash * 31 + logStartOffset) * MIX;
+        return (int) (((hash + settings) * MIX) >>> 32);
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.log.retention;
 
+import io.braid.log.table.TransactionSnapshot;
 import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.IndexSnapshot;
@@ -16,13 +17,14 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Applies retention.ms and retention.bytes to the partitions of a snapshot. By time a log start moves to the first batch that is
- * young enough; by size past whole sealed segments as long as the size kept is not undercut. Used by one thread.
+ * Applies {@link RetentionRule} to the partitions of a snapshot. A log start offset never passes the first offset of a
+ * transaction that is open in the snapshot. Used by one thread.
  */
 public final class PartitionRetention implements RetentionScan {
     private static final int TOGETHER = 64;
 
     private final PartitionTableSnapshot partitions;
+    private final TransactionSnapshot transactions;
     private final IndexSnapshot index;
     private final List<Segment> segments;
     private final OldestRecords oldest;
@@ -41,12 +43,14 @@ public final class PartitionRetention implements RetentionScan {
      */
     public PartitionRetention(
             PartitionTableSnapshot partitions,
+            TransactionSnapshot transactions,
             IndexSnapshot index,
             List<Segment> segments,
             OldestRecords oldest,
             int activeSegment,
             LongConsumer onSmallest) {
         this.partitions = partitions;
+        this.transactions = transactions;
         this.index = index;
         this.segments = segments;
         this.oldest = oldest;
@@ -134,45 +138,37 @@ public final class PartitionRetention implements RetentionScan {
     /** The log start that retention asks for; the present one if segments change during the lookup. */
     private long newLogStart(int row, Retention retention, long nowMs) throws IOException {
         long start = partitions.logStartOffset(row);
-        if (start == partitions.nextOffset(row)) {
+        // The transaction may commit before the result is applied, and this scan has not seen its marker.
+        long limit = transactions.firstOpen(row, partitions.nextOffset(row));
+        if (start >= limit) {
             return start;
         }
         try {
-            if (retention.endsByTime()) {
-                start = afterExpired(row, nowMs - retention.ms());
+            if (retention.endsBySize()) {
+                start = rule(row, retention).bySize(start);
             }
-            return retention.endsBySize() ? afterExcess(row, start, retention.bytes()) : start;
+            if (retention.endsByTime() && start < limit) {
+                start = afterExpired(row, start, retention, nowMs - retention.ms());
+            }
+            return Math.min(start, limit);
         } catch (SegmentGoneException | ClosedChannelException e) {
             return partitions.logStartOffset(row);
         }
     }
 
-    /** The first batch that is young enough, or the end when there is none. */
-    private long afterExpired(int row, long cutoffMs) throws IOException {
-        long start = partitions.logStartOffset(row);
+    /** Applies retention.ms, without an index lookup if the cached timestamp has not expired. */
+    private long afterExpired(int row, long start, Retention retention, long cutoffMs) throws IOException {
         oldest.survey(partitions, segments);
-        if (oldest.timestampMs(partitions, row) >= Math.max(1, cutoffMs)) {
+        if (oldest.timestampMs(partitions, row, start, retention) >= Math.max(1, cutoffMs)) {
             return start;
         }
-        Optional<BatchLocation> young =
-                index.of(partitions, row).firstNotOlder(cutoffMs, start, partitions.nextOffset(row));
-        if (young.isPresent() && young.get().baseOffset() <= start) {
-            oldest.found(partitions, row, young.get().maxTimestamp());
-        }
-        return young.map(BatchLocation::baseOffset)
-                .map(offset -> Math.max(start, offset))
-                .orElse(partitions.nextOffset(row));
+        RetentionRule.Expiry expiry = rule(row, retention).byTime(start, cutoffMs);
+        oldest.found(partitions, row, retention, expiry);
+        return expiry.logStartOffset();
     }
 
-    private long afterExcess(int row, long start, long keptBytes) throws IOException {
-        long next = partitions.nextOffset(row);
-        if (start == next) {
-            return start;
-        }
-        PartitionIndex batches = index.of(partitions, row);
-        long excess = batches.bytesBetween(start, next) - keptBytes;
-        return excess > 0
-                ? Math.max(start, batches.startAfterFreeing(start, excess).orElse(start))
-                : start;
+    private RetentionRule rule(int row, Retention retention) {
+        return new RetentionRule(
+                index.of(partitions, row), partitions.nextOffset(row), partitions.sizeBytes(row), retention);
     }
 }

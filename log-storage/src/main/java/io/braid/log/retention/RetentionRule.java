@@ -1,0 +1,115 @@
+package io.braid.log.retention;
+
+import io.braid.log.index.BatchCursor;
+import io.braid.log.index.BatchLocation;
+import io.braid.log.index.PartitionIndex;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Computes the log start offset that retention allows for one partition.
+ *
+ * <p>Kafka deletes whole segments, so an expired batch survives as long as any batch in its segment must be retained. A
+ * Kafka segment holds at most {@code segment.bytes}, and none of its timestamps exceeds that of its first batch by more than
+ * {@code segment.ms}. Partitions have no segments here, so the rule finds the first batch that must be retained and also
+ * retains every earlier batch that could share a Kafka segment with it. If no batch must be retained, the whole partition
+ * expires, as in Kafka.
+ *
+ * <p>The result depends on the batches and the settings, not on earlier decisions, so a restart or failover does not change it.
+ * Immutable. Lookups may block on the disk.
+ */
+final class RetentionRule {
+    /** To end at a segment boundary of the shard, a partition may keep up to 1/4 of {@code retention.bytes} more. */
+    private static final int ALIGNMENT_SHARE = 4;
+
+    private final PartitionIndex batches;
+    private final long endOffset;
+    private final long estimatedBytes;
+    private final Retention retention;
+
+    /**
+     * The result of retention by time.
+     *
+     * @param timestampMs the log start offset cannot advance again until this timestamp expires; negative if unknown
+     */
+    record Expiry(long logStartOffset, long timestampMs) {}
+
+    /** @param estimatedBytes the approximate size of the partition; too low an estimate only delays deletion */
+    RetentionRule(PartitionIndex batches, long endOffset, long estimatedBytes, Retention retention) {
+        this.batches = batches;
+        this.endOffset = endOffset;
+        this.estimatedBytes = estimatedBytes;
+        this.retention = retention;
+    }
+
+    /** Applies {@code retention.ms}: timestamps below {@code cutoffMs} have expired. */
+    Expiry byTime(long startOffset, long cutoffMs) throws IOException {
+        Optional<BatchLocation> retained = batches.firstNotOlder(cutoffMs, startOffset, endOffset);
+        if (retained.isEmpty()) {
+            return new Expiry(endOffset, -1);
+        }
+        // A batch without a timestamp is only known to be younger than the cutoff.
+        long timestampMs = retained.get().maxTimestamp();
+        long start = earliestSegmentStart(startOffset, retained.get(), Math.max(timestampMs, cutoffMs));
+        return new Expiry(start, timestampMs);
+    }
+
+    /** Applies {@code retention.bytes} and returns the log start offset. */
+    long bySize(long startOffset) throws IOException {
+        long excess = batches.bytesBetween(startOffset, endOffset) - retention.bytes();
+        if (excess <= 0) {
+            return startOffset;
+        }
+        Optional<BatchLocation> retained = batchAtByte(startOffset, excess);
+        if (retained.isEmpty()) {
+            return endOffset;
+        }
+        long start = earliestSegmentStart(startOffset, retained.get(), retained.get().maxTimestamp());
+        if (start == startOffset) {
+            return start;
+        }
+        // A segment of the shard that dies all at once is unlinked, whereas one that dies gradually may be rewritten.
+        long aligned = afterWholeSegments(startOffset, batches.bytesBetween(startOffset, start));
+        long slack = Math.min(retention.segmentBytes(), retention.bytes() / ALIGNMENT_SHARE);
+        return aligned < start && batches.bytesBetween(aligned, start) <= slack ? aligned : start;
+    }
+
+    /** Returns the lowest offset at which a Kafka segment that contains {@code batch} could start. */
+    private long earliestSegmentStart(long startOffset, BatchLocation batch, long timestampMs) throws IOException {
+        long start = startOffset;
+        if (start < batch.baseOffset() && estimatedBytes > retention.segmentBytes()) {
+            long excess = batches.bytesBetween(start, batch.lastOffset() + 1) - retention.segmentBytes();
+            if (excess > 0) {
+                start = batchAtByte(start, excess - 1)
+                        .map(last -> last.lastOffset() + 1)
+                        .orElse(start);
+            }
+        }
+        if (start < batch.baseOffset() && timestampMs > retention.segmentMs()) {
+            long first = batches.firstNotOlder(timestampMs - retention.segmentMs(), start, batch.baseOffset())
+                    .orElse(batch)
+                    .baseOffset();
+            start = Math.max(start, first);
+        }
+        return Math.max(startOffset, Math.min(start, batch.baseOffset()));
+    }
+
+    /** Finds the batch that contains a byte, counting from the first batch that starts at or after {@code startOffset}. */
+    private Optional<BatchLocation> batchAtByte(long startOffset, long position) throws IOException {
+        long from = afterWholeSegments(startOffset, position);
+        long bytes = from == startOffset ? 0 : batches.bytesBetween(startOffset, from);
+        BatchCursor batch = batches.from(from);
+        while (batch.next()) {
+            bytes += batch.baseOffset() >= from ? batch.sizeBytes() : 0;
+            if (bytes > position) {
+                return Optional.of(batch.batch());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private long afterWholeSegments(long startOffset, long maxBytes) throws IOException {
+        return Math.max(
+                startOffset, batches.startAfterFreeing(startOffset, maxBytes).orElse(startOffset));
+    }
+}
