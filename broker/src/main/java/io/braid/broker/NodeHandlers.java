@@ -105,18 +105,22 @@ final class NodeHandlers implements AutoCloseable {
             PeerCalls peers)
             throws IOException {
         readers = pool("braid-reader", config.requests().readerThreads());
+        Executor coldReads = read -> {
+            metrics.log().onColdRead();
+            readers.execute(read);
+        };
         checkers = pool("braid-check", Math.max(2, Runtime.getRuntime().availableProcessors()));
         background = pool("braid-admin", 2);
         refusals = new AuditedAuthorizer(AccessConfig.of(config.values())
                 .authorizer(() -> metadata.image().acls()));
         Authorizer authorizer = refusals;
-        PartitionLookup lookup = new PartitionLookup(shards, metadata, authorizer, readers);
+        PartitionLookup lookup = new PartitionLookup(shards, metadata, authorizer, coldReads);
         fetch = new FetchHandler(
                 config.node().nodeId(),
                 config.requests().rackAwareFetch(),
                 shards,
                 metadata,
-                readers,
+                coldReads,
                 new FetchLimits(
                         config.requests().fetchMaxBytes(),
                         config.requests().maxFetchSessions(),
@@ -154,7 +158,7 @@ final class NodeHandlers implements AutoCloseable {
                         topic,
                         () -> metadata.image().topic(topic.name()).orElse(topic),
                         minInSyncReplicas,
-                        readers),
+                        coldReads),
                 this::join,
                 new ThreadTimer("braid-groups"),
                 System::currentTimeMillis,
@@ -174,7 +178,7 @@ final class NodeHandlers implements AutoCloseable {
                         topic,
                         () -> metadata.image().topic(topic.name()).orElse(topic),
                         of -> forDecisions(metadata.image(), of, minInSyncReplicas),
-                        readers),
+                        coldReads),
                 held,
                 groups,
                 peers,
