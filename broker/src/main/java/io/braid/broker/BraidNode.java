@@ -1,5 +1,7 @@
 package io.braid.broker;
 
+import java.io.UncheckedIOException;
+import io.braid.log.disk.Uninterrupted;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumKeys;
@@ -159,16 +161,16 @@ public final class BraidNode implements AutoCloseable {
         }
     }
 
-    /** An interrupt that came before waits: it would close files under their owners, who then leave no mark of a clean stop. */
+    /** Defers interrupts, which would close files that are in use and so prevent a clean stop. */
     @Override
     public void close() {
-        boolean interrupted = Thread.interrupted();
         try {
-            closeAll();
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            Uninterrupted.call(() -> {
+                closeAll();
+                return null;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -195,10 +197,10 @@ public final class BraidNode implements AutoCloseable {
         }
         NodeSecurity security = NodeSecurity.of(config, opened(new CertificateFiles(CertificateFiles.INTERVAL)));
         NodeMetrics metrics = opened(new NodeMetrics());
-        Map<Path, LogDirectory> directories = openDirectories(metrics);
+        Map<Path, LogDirectory> directories = Uninterrupted.call(() -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
         for (Path path : directories.keySet()) {
-            metas.add(MetaProperties.open(path, config.node().nodeId()));
+            metas.add(Uninterrupted.call(() -> MetaProperties.open(path, config.node().nodeId())));
         }
         ListenerPorts ports = opened(ListenerPorts.reserve(config));
         EventLoopGroup group = eventLoops(metrics);
@@ -220,8 +222,8 @@ public final class BraidNode implements AutoCloseable {
             metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
         }
         if (config.node().isBroker()) {
-            broker = opened(BrokerRole.prepare(
-                    config, security, directories, logConfig(), ports.clients(), group, metrics, this::quorumInfo));
+            broker = opened(Uninterrupted.call(() -> BrokerRole.prepare(
+                    config, security, directories, logConfig(), ports.clients(), group, metrics, this::quorumInfo)));
             register(directories.values(), metas.get(0), controllerLoops, security.cluster());
         }
         if (controller != null) {
@@ -257,7 +259,10 @@ public final class BraidNode implements AutoCloseable {
                                 + meta.clusterId().get() + ", the controllers (controller.quorum.voters) to cluster "
                                 + broker.clusterId() + "; one of the two is not the one meant");
             }
-            meta.save(broker.clusterId(), broker.brokerEpoch());
+            Uninterrupted.call(() -> {
+                meta.save(broker.clusterId(), broker.brokerEpoch());
+                return null;
+            });
         }
         admin.open(broker.http());
     }

@@ -380,7 +380,7 @@ final class BrokerRole implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
-        timers.shutdownNow();
+        timers.shutdown(); // an interrupt would fail a log directory whose reserve file is being written
         emptyTopics.close();
         handlers.stopWatches();
         http.ifPresent(HttpApi::close);

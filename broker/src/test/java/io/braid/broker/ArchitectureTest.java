@@ -286,4 +286,21 @@ class ArchitectureTest {
                 && access.getTargetOwner().isEquivalentTo(Random.class)
                 && constructor.getRawParameterTypes().isEmpty();
     }
+
+    /**
+     * An interrupt closes the {@code FileChannel} that the thread is using, and the log directory then counts as failed. The threads of
+     * the classes named here never use the files of a log.
+     */
+    @ArchTest
+    static final ArchRule threadsThatUseFilesAreNotInterrupted = noClasses()
+            .that(resideInAnyPackage(LOG, BROKER, "io.braid.quorum..")
+                    .and(not(named(Set.of("ThreadTimer", "EmptyTopics", "AdminServer", "CertificateFiles")))))
+            .should()
+            .callMethodWhere(DescribedPredicate.describe("another thread is interrupted", call -> {
+                boolean ownThread = call.getOrigin().getMethodCallsFromSelf().stream()
+                        .filter(other -> other.getLineNumber() == call.getLineNumber())
+                        .anyMatch(other -> other.getName().equals("currentThread"));
+                return call.getName().equals("shutdownNow")
+                        || (call.getName().equals("interrupt") && !ownThread);
+            }));
 }

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.log.disk.Uninterrupted;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.NetworkListener;
@@ -99,7 +100,8 @@ public final class QuorumController implements AutoCloseable {
                         true,
                         raft.tls());
             }
-            node = QuorumNode.start(raft, fatal);
+            QuorumConfig config = raft;
+            node = Uninterrupted.call(() -> QuorumNode.start(config, fatal));
             ControllerService service = new ControllerService(node, settings.service());
             server.serve(service);
             return new QuorumController(server, node, service);

@@ -5,7 +5,8 @@ import java.io.InterruptedIOException;
 import java.util.function.LongSupplier;
 
 /**
- * Holds passes to a rate by pauses, which an interrupt of the thread ends together with the pass. Used by the cleaner's thread; the rate may change at any time.
+ * Limits the rate of passes by pausing them, and ends them when the cleaner stops. Used by the cleaner's thread; the rate may
+ * change at any time.
  */
 final class CleanerThrottle implements CompactionBudget {
     private static final long LEAST_PAUSE_NANOS = 5_000_000;
@@ -17,9 +18,10 @@ final class CleanerThrottle implements CompactionBudget {
     /** When what was spent so far is paid for. */
     private long paidNanos;
 
-    /** Waits. */
+    /** Waits, but not beyond the cleaner's stop. */
     interface Pause {
-        void nanos(long nanos) throws InterruptedException;
+        /** Returns whether the cleaner is stopping. */
+        boolean nanos(long nanos) throws InterruptedException;
     }
 
     CleanerThrottle(double bytesPerSecond, LongSupplier nanoTime, Pause pause) {
@@ -36,18 +38,15 @@ final class CleanerThrottle implements CompactionBudget {
 
     @Override
     public void spend(long bytes) throws InterruptedIOException {
-        if (Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("the cleaner stops");
-        }
         long now = nanoTime.getAsLong();
         paidNanos = Math.max(paidNanos, now) + (long) (bytes / bytesPerSecond * NANOS_PER_SECOND);
-        if (paidNanos - now >= LEAST_PAUSE_NANOS) {
-            try {
-                pause.nanos(paidNanos - now);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the cleaner stops");
+        try {
+            if (!pause.nanos(paidNanos - now >= LEAST_PAUSE_NANOS ? paidNanos - now : 0)) {
+                return;
             }
+        } catch (InterruptedException e) {
+            // End the pass, but leave the interrupt status clear: the pass still has files to clean up.
         }
+        throw new InterruptedIOException("the cleaner is stopping");
     }
 }

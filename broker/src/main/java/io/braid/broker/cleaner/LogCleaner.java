@@ -1,5 +1,6 @@
 package io.braid.broker.cleaner;
 
+import java.util.concurrent.CountDownLatch;
 import io.braid.broker.shard.Shards;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
@@ -38,6 +39,9 @@ public final class LogCleaner implements AutoCloseable {
     private final Supplier<? extends CompactionPolicy> policies;
     private final CleanerEvents events;
     private final CleanerThrottle throttle;
+    /** Replaces an interrupt, which would close the log's file channel in the middle of a read or an fsync. */
+    private final CountDownLatch stop = new CountDownLatch(1);
+
     private final Thread thread = new Thread(this::run, "braid-log-cleaner");
 
     /** @param policies gives the topics' settings as they are now */
@@ -48,7 +52,7 @@ public final class LogCleaner implements AutoCloseable {
         this.policies = policies;
         this.events = events;
         this.throttle = new CleanerThrottle(
-                config.bytesPerSecond(), System::nanoTime, nanos -> TimeUnit.NANOSECONDS.sleep(nanos));
+                config.bytesPerSecond(), System::nanoTime, nanos -> stop.await(nanos, TimeUnit.NANOSECONDS));
         thread.setDaemon(true);
     }
 
@@ -85,11 +89,18 @@ public final class LogCleaner implements AutoCloseable {
         List<Integer> left = shardsLeft;
         long pauseMs = AGAIN_MS;
         while (!left.isEmpty() && millisSince(endedNs) + pauseMs < config.backoffMs()) {
-            Thread.sleep(pauseMs);
+            pause(pauseMs);
             left = lap(left).left();
             pauseMs = Math.min(AGAIN_MAX_MS, 2 * pauseMs);
         }
-        Thread.sleep(Math.max(1, config.backoffMs() - millisSince(endedNs)));
+        pause(Math.max(1, config.backoffMs() - millisSince(endedNs)));
+    }
+
+    /** Waits, and throws as soon as the cleaner is closed. */
+    private void pause(long ms) throws InterruptedException {
+        if (stop.await(ms, TimeUnit.MILLISECONDS)) {
+            throw new InterruptedException("the cleaner is stopping");
+        }
     }
 
     private static long millisSince(long ns) {
@@ -109,6 +120,7 @@ public final class LogCleaner implements AutoCloseable {
         double maxDirtyRatio = 0;
         List<Integer> left = new ArrayList<>();
         for (int shard : of) {
+            pause(0);
             Optional<CompactionScan> scan = scan(shard);
             if (scan.isEmpty()) {
                 left.add(shard);
@@ -159,14 +171,8 @@ public final class LogCleaner implements AutoCloseable {
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
         } catch (SegmentGoneException | ClosedChannelException e) { // retention or truncation was faster
-            if (Thread.currentThread().isInterrupted()) {
-                throw new InterruptedException(e.getMessage());
-            }
             LOG.debug("event=compaction_deferred shard={} reason=\"{}\"", shard, e.getMessage());
         } catch (IOException | RuntimeException e) {
-            if (Thread.currentThread().isInterrupted()) {
-                throw new InterruptedException(e.getMessage());
-            }
             events.onFailed(shard);
             LOG.error("event=compaction_failed shard={}", shard, e);
         }
@@ -176,7 +182,7 @@ public final class LogCleaner implements AutoCloseable {
     /** Ends the pass that is running and waits for it. Call it before the shards are closed. */
     @Override
     public void close() {
-        thread.interrupt();
+        stop.countDown();
         try {
             thread.join(STOP_TIMEOUT_MS);
         } catch (InterruptedException e) {

@@ -9,11 +9,13 @@ import org.junit.jupiter.api.Test;
 class CleanerThrottleTest {
     private long nowNanos;
     private long pausedNanos;
+    private boolean stopping;
 
     private CleanerThrottle throttle(double bytesPerSecond) {
         return new CleanerThrottle(bytesPerSecond, () -> nowNanos, nanos -> {
             pausedNanos += nanos;
             nowNanos += nanos;
+            return stopping;
         });
     }
 
@@ -43,13 +45,11 @@ class CleanerThrottleTest {
     }
 
     @Test
-    void anInterruptEndsThePass() {
+    void stoppingEndsThePassWithoutAnInterrupt() {
         CleanerThrottle throttle = throttle(1000);
-        Thread.currentThread().interrupt();
-        try {
-            assertThatThrownBy(() -> throttle.spend(1)).isInstanceOf(InterruptedIOException.class);
-        } finally {
-            assertThat(Thread.interrupted()).isTrue();
-        }
+        stopping = true;
+
+        assertThatThrownBy(() -> throttle.spend(1)).isInstanceOf(InterruptedIOException.class);
+        assertThat(Thread.interrupted()).isFalse();
     }
 }
