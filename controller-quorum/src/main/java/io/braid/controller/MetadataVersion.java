@@ -32,6 +32,8 @@ public final class MetadataVersion {
     /** From this level on, a transaction can complete while one of its shards has no leader. */
     public static final short DEFERRED_MARKERS = 9;
 
+    /** From this level on, compaction removes abort markers. */
+    public static final short ABORT_MARKER_REMOVAL = 9;
     /** The newest that this code can work with. */
     public static final short LATEST = DEFERRED_MARKERS;
 

@@ -81,6 +81,7 @@ final class CompactionHandover {
                     change.key().idMsb(), change.key().idLsb(), change.key().partition());
             if (row >= 0) {
                 partitions.addBytes(row, Math.max(change.bytes(), -partitions.sizeBytes(row)));
+                log.tables().transactions.onCompacted(row, change.compactedEnd());
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.braid.log;
 
+import io.braid.log.table.AbortedRanges;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.merge.CompactionView;
@@ -73,13 +74,15 @@ final class LogViews {
     PartitionView partition(int row) {
         SegmentSet segments = tail.segments();
         PartitionTable partitions = applier.tables().partitions;
+        AbortedRanges aborted = applier.tables().transactions.aborted(row);
         return new PartitionView(
                 segments,
                 segments.list(),
                 index().of(partitions, row),
                 partitions.logStartOffset(row),
                 partitions.nextOffset(row),
-                partitions.sizeBytes(row));
+                partitions.sizeBytes(row),
+ aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
     }
 
     PartitionProducers producers(int row) {

@@ -1,5 +1,6 @@
 package io.braid.broker.cleaner;
 
+import io.braid.controller.MetadataVersion;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
@@ -25,6 +26,11 @@ public final class CompactedTopics implements CompactionPolicy {
                 .map(found -> settings.of(image, found))
                 .filter(TopicSettings::compact)
                 .map(TopicSettings::compaction);
+    }
+
+    @Override
+    public boolean removesAbortMarkers() {
+        return image.metadataVersion() >= MetadataVersion.ABORT_MARKER_REMOVAL;
     }
 
     @Override

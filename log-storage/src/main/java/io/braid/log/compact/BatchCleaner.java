@@ -1,5 +1,6 @@
 package io.braid.log.compact;
 
+import java.util.OptionalLong;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -18,8 +19,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  *
  * <p>A tombstone that is met for the first time gives its batch a <em>delete horizon</em> of now plus
  * {@code delete.retention.ms}, kept in the base timestamp with an attribute that says so (KIP-534); it goes in a pass after that.
- * Records without a key have no place in a compacted topic and go; only topics that were not compacted before have any. Control
- * batches stay. Owned by one thread.
+ * Records without a key have no place in a compacted topic and go; only topics that were not compacted before have any. An abort
+ * marker expires like a tombstone, by {@link #expireMarker}; other control batches stay. Owned by one thread.
  */
 final class BatchCleaner {
     private static final double ROOM = 1.25;
@@ -34,6 +35,7 @@ final class BatchCleaner {
     private final RecordFilter filter;
     private final OffsetMap latest;
     private final long mappedTo;
+    private final long nowMs;
     private ByteBuffer output = ByteBuffer.allocate(64 << 10);
     private boolean keepEmpty;
     private long recordsRead;
@@ -51,16 +53,17 @@ final class BatchCleaner {
         this.decompression = decompression;
         this.latest = latest;
         this.mappedTo = mappedTo;
+        this.nowMs = nowMs;
         this.filter = new RecordFilter(nowMs, Math.min(deleteRetentionMs, MAX_RETENTION_MS)) {
             @Override
             protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
                 return new BatchRetentionResult(
-                        keepEmpty ? BatchRetention.RETAIN_EMPTY : BatchRetention.DELETE_EMPTY, false);
+                        keepEmpty ? BatchRetention.RETAIN_EMPTY : BatchRetention.DELETE_EMPTY, batch.isControlBatch());
             }
 
             @Override
             protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-                if (record.offset() > mappedTo) {
+                if (record.offset() > mappedTo || batch.isControlBatch()) {
                     return true;
                 }
                 if (!isLatest(record.offset(), record.hasKey() ? record.key() : null)) {
@@ -94,6 +97,29 @@ final class BatchCleaner {
             }
             return keepHeader ? Optional.of(header(records.batches().iterator().next())) : Optional.empty();
         }
+        return filtered(batch, keepHeader);
+    }
+
+    /**
+     * Cleans a marker whose transaction has no records left. The first pass sets its delete horizon; a pass after the horizon
+     * removes it.
+     *
+     * @param keep whether the marker must stay even if its horizon has passed
+     */
+    Optional<ByteBuffer> expireMarker(ByteBuffer marker, boolean keep) {
+        OptionalLong horizonMs = MemoryRecords.readableRecords(marker.slice())
+                .batches()
+                .iterator()
+                .next()
+                .deleteHorizonMs();
+        if (horizonMs.isEmpty()) {
+            return filtered(marker, true);
+        }
+        return keep || nowMs < horizonMs.getAsLong() ? Optional.of(marker) : Optional.empty();
+    }
+
+    private Optional<ByteBuffer> filtered(ByteBuffer batch, boolean keepHeader) {
+        MemoryRecords records = MemoryRecords.readableRecords(batch.slice());
         keepEmpty = keepHeader;
         if (output.capacity() < batch.remaining() * ROOM) {
             output = ByteBuffer.allocate((int) (batch.remaining() * ROOM));

@@ -10,4 +10,9 @@ public interface CompactionPolicy {
 
     /** Differs from that of another policy unless both say the same. */
     long version();
+
+    /** Whether passes may remove abort markers. All replicas that might copy the log's files must support that. */
+    default boolean removesAbortMarkers() {
+        return true;
+    }
 }

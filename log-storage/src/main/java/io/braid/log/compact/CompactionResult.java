@@ -25,8 +25,13 @@ public record CompactionResult(
         boolean again,
         Install install) {
 
-    /** A partition's size by what the pass left out. */
-    public record Change(PartitionKey key, long bytes) {}
+    /**
+     * The effect of a pass on one partition.
+     *
+     * @param bytes the change of its size
+     * @param compactedEnd the offset below which it has no records of aborted transactions left
+     */
+    public record Change(PartitionKey key, long bytes, long compactedEnd) {}
 
     /**
      * For the shard thread: the log that it is of, changes of the partitions' sizes, and the ordinal of the active segment if it is to be sealed, -1 if

@@ -20,8 +20,9 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  *
  * <p>What has been looked at may take the place of the old batches at any time: every record that went has a newer one further on.
  *
- * <p>What was written in aborted transactions counts for nothing and goes. The control batch of an abort stays, as readers may have been told of it; that
- * of a commit says nothing any more.
+ * <p>Records of aborted transactions supersede nothing and are removed, and so are commit markers. An abort marker stays for
+ * {@code delete.retention.ms} after the pass that removed its records, and for as long as the log lists its transaction as
+ * aborted: a consumer that is told of an abort skips the producer's batches until it sees the marker.
  *
  * <p>A batch stays as a header when its records go but it is the newest of a producer (the producer goes on after a restart), the
  * first of a leader epoch (the ends of epochs stay as they were) or the last of the pass (it says how far the partition is
@@ -34,6 +35,7 @@ public final class LatestRecordSelector implements BatchSelector {
     private final AbortedRanges aborted;
     private final BufferSupplier decompression;
 
+    private final boolean removesAbortMarkers;
     private BatchCleaner cleaner;
     private long endOffset;
     private long mappedTo;
@@ -46,6 +48,7 @@ public final class LatestRecordSelector implements BatchSelector {
      * @param source of the partition
      * @param newestOfProducer whether an offset is the last offset of the newest batch of some producer
      * @param aborted transactions of the partition; every other one has been committed
+     * @param removesAbortMarkers see {@link CompactionPolicy#removesAbortMarkers}
      * @param decompression buffers to be used again
      */
     public LatestRecordSelector(
@@ -53,11 +56,13 @@ public final class LatestRecordSelector implements BatchSelector {
             BatchSource source,
             LongPredicate newestOfProducer,
             AbortedRanges aborted,
+            boolean removesAbortMarkers,
             BufferSupplier decompression) {
         this.latest = latest;
         this.source = source;
         this.newestOfProducer = newestOfProducer;
         this.aborted = aborted;
+        this.removesAbortMarkers = removesAbortMarkers;
         this.decompression = decompression;
     }
 
@@ -93,13 +98,6 @@ public final class LatestRecordSelector implements BatchSelector {
         return BatchHeader.isTransactional(batch, at)
                 && !BatchHeader.isControl(batch, at)
                 && aborted.contains(BatchHeader.producerId(batch, at), BatchHeader.baseOffset(batch, at));
-    }
-
-    private static boolean isCommit(ByteBuffer batch) {
-        int at = batch.position();
-        return BatchHeader.isTransactional(batch, at)
-                && BatchHeader.isControl(batch, at)
-                && EndOfTransaction.commits(batch, at);
     }
 
     private void mapKeys(ByteBuffer batch, long dirtyOffset) {
@@ -151,11 +149,25 @@ public final class LatestRecordSelector implements BatchSelector {
         int at = batch.position();
         bytesRead += batch.remaining();
         boolean keepsHeader = keepsHeader(batch, at);
-        Optional<ByteBuffer> left = isAborted(batch)
-                ? cleaner.withoutRecords(batch, keepsHeader)
-                : isCommit(batch) && !keepsHeader ? Optional.empty() : cleaner.clean(batch, keepsHeader);
+        Optional<ByteBuffer> left;
+        if (BatchHeader.isTransactional(batch, at) && BatchHeader.isControl(batch, at)) {
+            left = cleanMarker(batch, at, keepsHeader);
+        } else {
+            left = isAborted(batch) ? cleaner.withoutRecords(batch, keepsHeader) : cleaner.clean(batch, keepsHeader);
+        }
         epoch = Math.max(epoch, BatchHeader.leaderEpoch(batch, at));
         return left.map(Verdict::replace).orElse(Verdict.DROP);
+    }
+
+    private Optional<ByteBuffer> cleanMarker(ByteBuffer marker, int at, boolean keep) {
+        if (EndOfTransaction.commits(marker, at)) {
+            return keep ? Optional.of(marker) : Optional.empty();
+        }
+        if (!removesAbortMarkers) {
+            return Optional.of(marker);
+        }
+        boolean listed = aborted.contains(BatchHeader.producerId(marker, at), BatchHeader.baseOffset(marker, at));
+        return cleaner.expireMarker(marker, keep || listed);
     }
 
     private boolean keepsHeader(ByteBuffer batch, int at) {

@@ -119,7 +119,7 @@ public final class Compactor {
         boolean done = false;
         try {
             PartitionLook.Found found = look.look(view, policy, nowMs);
-            CompactionResult result = compact(view, found, limits, allowed, nowMs);
+            CompactionResult result = compact(view, found, policy, limits, allowed, nowMs);
             done = true;
             return result;
         } finally {
@@ -132,6 +132,7 @@ public final class Compactor {
     private CompactionResult compact(
             CompactionView view,
             PartitionLook.Found found,
+            CompactionPolicy policy,
             CompactionLimits limits,
             CompactionBudget allowed,
             long nowMs)
@@ -144,7 +145,7 @@ public final class Compactor {
                 flusher.flush(); // what ended data must survive before segments without it count
             }
             for (PartitionJob job : found.jobs()) {
-                pass.compact(job);
+                pass.compact(job, policy.removesAbortMarkers());
             }
             return pass.finish(found);
         }
@@ -201,20 +202,21 @@ public final class Compactor {
                     .index()
                     .find(job.key().idMsb(), job.key().idLsb(), job.key().partition());
             if (batches != null && last.isPresent()) {
-                shrink(batches.bytesBetween(job.fromOffset(), last.get().lastOffset() + 1));
+                long endOffset = last.get().lastOffset() + 1;
+ shrink(batches.bytesBetween(job.fromOffset(), endOffset), endOffset);
             }
             made.add(new Made(segment, List.copyOf(changes)));
             changes.clear();
         }
 
-        /** What the run has of the partition at hand takes the place of so many bytes. */
-        private void shrink(long replaced) {
+        /** Records that the run replaces {@code replaced} bytes of the current partition, up to {@code endOffset}. */
+        private void shrink(long replaced, long endOffset) {
             long all = Math.min(0, run.bytesWritten() - before - replaced);
-            changes.add(new CompactionResult.Change(job.key(), all - shrunk));
+            changes.add(new CompactionResult.Change(job.key(), all - shrunk, endOffset));
             shrunk = all;
         }
 
-        void compact(PartitionJob next) throws IOException {
+        void compact(PartitionJob next, boolean removesAbortMarkers) throws IOException {
             job = next;
             batches = index.of(view.partitions(), job.row());
             before = run.bytesWritten();
@@ -236,6 +238,7 @@ public final class Compactor {
                         source,
                         newestOfProducers(job)::contains,
                         view.transactions().aborted(job.row()),
+ removesAbortMarkers,
                         decompression);
                 long endOffset = latest.map(job.dirtyOffset(), job.limitOffset());
                 latest.select(nowMs, job.deleteRetentionMs());
@@ -249,7 +252,7 @@ public final class Compactor {
                 } else {
                     partitions++;
                 }
-                shrink(latest.isPartial() ? batches.bytesBetween(job.fromOffset(), endOffset) : job.bytes());
+                shrink(latest.isPartial() ? batches.bytesBetween(job.fromOffset(), endOffset) : job.bytes(), endOffset);
             }
             batches = null;
         }

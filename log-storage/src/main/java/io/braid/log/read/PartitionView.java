@@ -45,22 +45,29 @@ public final class PartitionView implements ReadableRecords {
     private final long logStartOffset;
     private final long nextOffset;
     private final long sizeBytes;
+    private final long firstAbortMarker;
     private final long oldestInMemory;
 
-    /** @param segments as of the moment when the index was taken */
+    /**
+     * @param segments as of the moment when the index was taken
+     * @param firstAbortMarker the marker offset of the oldest transaction that the log listed as aborted at that moment;
+     *     Long.MAX_VALUE if there was none
+     */
     public PartitionView(
             SegmentSet set,
             SegmentList segments,
             PartitionIndex index,
             long logStartOffset,
             long nextOffset,
-            long sizeBytes) {
+            long sizeBytes,
+ long firstAbortMarker) {
         this.set = set;
         this.segments = segments;
         this.index = index;
         this.logStartOffset = logStartOffset;
         this.nextOffset = nextOffset;
         this.sizeBytes = sizeBytes;
+        this.firstAbortMarker = firstAbortMarker;
         this.oldestInMemory = index.oldestOffsetInMemory();
     }
 
@@ -87,7 +94,20 @@ public final class PartitionView implements ReadableRecords {
     private PartitionView now() {
         SegmentList now = set.list();
         PartitionIndex moved = index.over(now, now.lastSorted());
-        return new PartitionView(set, now, moved, logStartOffset, nextOffset, sizeBytes);
+        return new PartitionView(set, now, moved, logStartOffset, nextOffset, sizeBytes, firstAbortMarker);
+    }
+
+    /**
+     * Like {@link #look}, for results that are combined with the aborted transactions of this view's moment. Fails if compaction
+     * has since passed one of their markers: without the marker, a consumer would skip the producer's committed batches.
+     */
+    private <T> T lookWithSameAborts(Look<T> look) throws IOException {
+        return look(view -> {
+            if (view != this && view.index.compactedEnd() > firstAbortMarker) {
+                throw new SegmentGoneException("aborted transactions were compacted after the view was taken");
+            }
+            return look.at(view);
+        });
     }
 
     /** First offset that may be read. */
@@ -139,7 +159,7 @@ public final class PartitionView implements ReadableRecords {
         if (offset >= end || offset < logStartOffset) {
             return FetchedRecords.EMPTY;
         }
-        return look(view -> view.readHere(offset, maxBytes, atLeastOneBatch, end, alloc));
+        return lookWithSameAborts(view -> view.readHere(offset, maxBytes, atLeastOneBatch, end, alloc));
     }
 
     private FetchedRecords readHere(
@@ -167,7 +187,7 @@ public final class PartitionView implements ReadableRecords {
     /** Where so many bytes of whole batches end that begin with the one at {@code offset}. May block. */
     @Override
     public long endOffsetOf(long sizeBytes, long offset) throws IOException {
-        return look(view -> {
+        return lookWithSameAborts(view -> {
             BatchCursor cursor = view.index.from(offset);
             long end = offset;
             for (long bytes = 0; bytes < sizeBytes && cursor.next(); bytes += cursor.sizeBytes()) {
@@ -175,6 +195,15 @@ public final class PartitionView implements ReadableRecords {
             }
             return end;
         });
+    }
+
+    @Override
+    public boolean isRemovedByCompaction(long baseOffset) throws IOException {
+        return look(view -> baseOffset < view.index.compactedEnd()
+                && view.index
+                        .floor(baseOffset)
+                        .filter(batch -> batch.lastOffset() >= baseOffset && batch.sizeBytes() > BatchHeader.SIZE)
+                        .isEmpty());
     }
 
     /** First record with a timestamp of at least {@code timestampMs}, below {@code endOffset}. May block. */

@@ -1,5 +1,6 @@
 package io.braid.log.recovery;
 
+import io.braid.log.table.PartitionTable;
 import io.braid.log.disk.FileStep;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
@@ -140,10 +141,21 @@ public final class LogRecovery {
         if (replaysAll) {
             SortedReplay.replayCompacted(segments.compacted(), tables, true, logTag);
         }
+        forgetCompactedAborts();
         int nextOrdinal = nextOrdinal(nextLsn);
         context.events()
                 .onRecovered(context.shard(), nextLsn, replay.entries(), replay.bytes(), System.nanoTime() - started);
         return new Recovered(tables, segments, nextLsn, nextOrdinal, replay.bytes(), manifest, report.lost());
+    }
+
+    /** The checkpoint and the replayed entries may list aborted transactions whose markers compaction has removed since. */
+    private void forgetCompactedAborts() throws IOException {
+        PartitionTable partitions = tables.partitions;
+        for (int row : tables.transactions.partitionsWithAborts()) {
+            long compactedEnd = segments.compacted()
+                    .endOffset(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
+            tables.transactions.onCompacted(row, compactedEnd);
+        }
     }
 
     private int nextOrdinal(long nextLsn) {

@@ -113,6 +113,19 @@ public final class TransactionTable {
         }
     }
 
+    /**
+     * Forgets the aborted transactions that ended below the offset up to which a partition is compacted. Their records are
+     * removed, and a later pass may remove their markers.
+     */
+    public void onCompacted(int partitionRow, long compactedEnd) {
+        replace(partitionRow, aborted(partitionRow).from(compactedEnd));
+    }
+
+    /** Returns the rows of the partitions that have aborted transactions. */
+    public int[] partitionsWithAborts() {
+        return aborted.keySet().stream().mapToInt(Integer::intValue).toArray();
+    }
+
     private void trim(PartitionTable partitions, int partitionRow) {
         replace(partitionRow, aborted(partitionRow).from(partitions.logStartOffset(partitionRow)));
     }

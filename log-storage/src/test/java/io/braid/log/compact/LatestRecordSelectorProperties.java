@@ -120,6 +120,7 @@ class LatestRecordSelectorProperties {
                 this::forEach,
                 producers::containsValue,
                 AbortedRanges.NONE,
+                true,
                 BufferSupplier.NO_CACHING);
         long from = Math.max(dirtyOffset, logStart);
         long end = pass.map(from, nextOffset);

@@ -14,6 +14,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * </pre>
  */
 public final class EndOfTransaction {
+    private static final int TIMESTAMP_DELTA = BatchHeader.SIZE + 2;
     private static final int TYPE = BatchHeader.SIZE + 7;
     private static final short COMMIT = 1;
 
@@ -34,6 +35,11 @@ public final class EndOfTransaction {
 
     /** Whether a control batch of a transaction commits it. */
     public static boolean commits(ByteBuffer buffer, int batch) {
-        return buffer.getShort(batch + TYPE) == COMMIT;
+        // The timestamp delta, a varint, takes more than one byte once compaction has set a delete horizon.
+        int shift = 0;
+        while (buffer.get(batch + TIMESTAMP_DELTA + shift) < 0) {
+            shift++;
+        }
+        return buffer.getShort(batch + TYPE + shift) == COMMIT;
     }
 }
