@@ -1,7 +1,5 @@
 package io.braid.broker;
 
-import java.io.UncheckedIOException;
-import io.braid.log.disk.Uninterrupted;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumKeys;
@@ -15,6 +13,7 @@ import io.braid.log.LogDirectory;
 import io.braid.log.LogDirectoryException;
 import io.braid.log.LogDirectoryInUseException;
 import io.braid.log.config.LogConfig;
+import io.braid.log.disk.Uninterrupted;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
@@ -27,6 +26,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,7 +200,8 @@ public final class BraidNode implements AutoCloseable {
         Map<Path, LogDirectory> directories = Uninterrupted.call(() -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
         for (Path path : directories.keySet()) {
-            metas.add(Uninterrupted.call(() -> MetaProperties.open(path, config.node().nodeId())));
+            metas.add(Uninterrupted.call(
+                    () -> MetaProperties.open(path, config.node().nodeId())));
         }
         ListenerPorts ports = opened(ListenerPorts.reserve(config));
         EventLoopGroup group = eventLoops(metrics);

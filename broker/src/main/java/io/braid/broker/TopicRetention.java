@@ -34,6 +34,8 @@ final class TopicRetention implements RetentionPolicy {
 
     private Retention of(TopicImage topic) {
         TopicSettings found = settings.of(image, topic);
-        return found.delete() ? new Retention(found.retentionMs(), found.retentionBytes(), found.segmentMs(), found.segmentBytes()) : Retention.UNLIMITED;
+        return found.delete()
+                ? new Retention(found.retentionMs(), found.retentionBytes(), found.segmentMs(), found.segmentBytes())
+                : Retention.UNLIMITED;
     }
 }

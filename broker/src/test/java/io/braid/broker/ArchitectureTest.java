@@ -300,7 +300,6 @@ class ArchitectureTest {
                 boolean ownThread = call.getOrigin().getMethodCallsFromSelf().stream()
                         .filter(other -> other.getLineNumber() == call.getLineNumber())
                         .anyMatch(other -> other.getName().equals("currentThread"));
-                return call.getName().equals("shutdownNow")
-                        || (call.getName().equals("interrupt") && !ownThread);
+                return call.getName().equals("shutdownNow") || (call.getName().equals("interrupt") && !ownThread);
             }));
 }

@@ -32,7 +32,17 @@ class TopicRetentionTest {
         ClusterImage image = ClusterImage.EMPTY.apply(
                 1,
                 List.of(
-                        topic(topics[0], Map.of("retention.ms", "5", "retention.bytes", "7", "segment.ms", "3", "segment.bytes", "2000000")),
+                        topic(
+                                topics[0],
+                                Map.of(
+                                        "retention.ms",
+                                        "5",
+                                        "retention.bytes",
+                                        "7",
+                                        "segment.ms",
+                                        "3",
+                                        "segment.bytes",
+                                        "2000000")),
                         topic(topics[1], Map.of("retention.ms", "5", "cleanup.policy", "compact")),
                         topic(topics[2], Map.of())));
         TopicConfigs configs = new TopicConfigs(NodeKeys.TABLE.parse(Map.of("log.retention.ms", "9")));
@@ -42,7 +52,11 @@ class TopicRetentionTest {
         retention.of(topics, 4, found);
 
         assertThat(found)
-                .containsExactly(new Retention(5, 7, 3, 2_000_000), Retention.UNLIMITED, new Retention(9, -1, 604_800_000, 128 << 20), Retention.UNLIMITED)
+                .containsExactly(
+                        new Retention(5, 7, 3, 2_000_000),
+                        Retention.UNLIMITED,
+                        new Retention(9, -1, 604_800_000, 128 << 20),
+                        Retention.UNLIMITED)
                 .containsExactly(Arrays.stream(topics).map(retention::of).toArray(Retention[]::new));
     }
 }

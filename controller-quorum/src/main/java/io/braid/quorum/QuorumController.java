@@ -1,7 +1,7 @@
 package io.braid.quorum;
 
-import io.braid.log.disk.Uninterrupted;
 import io.braid.image.ControllerImage;
+import io.braid.log.disk.Uninterrupted;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;

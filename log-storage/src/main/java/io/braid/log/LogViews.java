@@ -1,6 +1,5 @@
 package io.braid.log;
 
-import io.braid.log.table.AbortedRanges;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.merge.CompactionView;
@@ -9,6 +8,7 @@ import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.PartitionView;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
+import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerSnapshot;
@@ -82,7 +82,7 @@ final class LogViews {
                 partitions.logStartOffset(row),
                 partitions.nextOffset(row),
                 partitions.sizeBytes(row),
- aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
+                aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
     }
 
     PartitionProducers producers(int row) {

@@ -219,7 +219,10 @@ class AbortMarkersTest extends CompactedLog {
     /** Reads as Kafka's consumer does: it skips a producer's batches from the start of a listed abort until its marker. */
     private Map<String, String> readCommitted() {
         List<long[]> listed = new ArrayList<>();
-        log.log.transactions().aborted(row(0)).forEachIn(0, Long.MAX_VALUE, (id, first) -> listed.add(new long[] {id, first}));
+        log.log
+                .transactions()
+                .aborted(row(0))
+                .forEachIn(0, Long.MAX_VALUE, (id, first) -> listed.add(new long[] {id, first}));
         Set<Long> skipped = new HashSet<>();
         Map<String, String> values = new HashMap<>();
         for (RecordBatch batch : batches()) {

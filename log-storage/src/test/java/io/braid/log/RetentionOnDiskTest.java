@@ -234,9 +234,11 @@ class RetentionOnDiskTest {
             append(log, 1, log.nowMs - 3 * HOUR_MS);
             append(log, 1, log.nowMs);
             OldestRecords oldest = new OldestRecords();
-            assertThat(scan(log, log.log.index(), oldest).run(policy, log.nowMs)).isEmpty();
+            assertThat(scan(log, log.log.index(), oldest).run(policy, log.nowMs))
+                    .isEmpty();
 
-            assertThat(scan(log, nowhere(log), oldest).run(policy, log.nowMs + HOUR_MS)).isEmpty();
+            assertThat(scan(log, nowhere(log), oldest).run(policy, log.nowMs + HOUR_MS))
+                    .isEmpty();
             assertThat(scan(log, log.log.index(), oldest)
                             .run(topic -> new Retention(HOUR_MS, -1, HOUR_MS, SEGMENT_BYTES), log.nowMs))
                     .containsExactly(new LogStartAdvance(1, 1, 0, 1));
@@ -279,7 +281,13 @@ class RetentionOnDiskTest {
 
     private static PartitionRetention scan(LogFixture log, IndexSnapshot index, OldestRecords oldest) {
         return new PartitionRetention(
-                log.log.partitions().snapshot(), log.log.transactions().snapshot(), index, log.log.segments().all(), oldest, -1, smallestMs -> {});
+                log.log.partitions().snapshot(),
+                log.log.transactions().snapshot(),
+                index,
+                log.log.segments().all(),
+                oldest,
+                -1,
+                smallestMs -> {});
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.braid.broker.cleaner;
 
-import io.braid.controller.MetadataVersion;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.TopicCompaction;

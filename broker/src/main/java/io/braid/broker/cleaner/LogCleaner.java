@@ -1,6 +1,5 @@
 package io.braid.broker.cleaner;
 
-import java.util.concurrent.CountDownLatch;
 import io.braid.broker.shard.Shards;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -36,7 +36,11 @@ public final class TopicKeys {
                             + " keeps everything.")
             .defaultFrom(TopicDefaultKeys.LOG_CLEANUP_POLICY);
     public static final ConfigKey<Long> RETENTION_MS = key(
-                    "retention.ms", whole(-1, Long.MAX_VALUE), "", "ms", "Minimum age at which records are deleted; -1 keeps them. See also segment.ms.")
+                    "retention.ms",
+                    whole(-1, Long.MAX_VALUE),
+                    "",
+                    "ms",
+                    "Minimum age at which records are deleted; -1 keeps them. See also segment.ms.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_MS);
     public static final ConfigKey<Long> RETENTION_BYTES = key(
                     "retention.bytes",
@@ -44,7 +48,7 @@ public final class TopicKeys {
                     "",
                     "bytes",
                     "Size of a partition above which its oldest records are deleted; below 0 sets no limit. See also"
- + " segment.bytes.")
+                            + " segment.bytes.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_BYTES);
     public static final ConfigKey<Long> DELETE_RETENTION_MS = key(
                     "delete.retention.ms",

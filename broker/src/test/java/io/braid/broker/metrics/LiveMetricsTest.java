@@ -13,8 +13,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import io.braid.broker.group.GroupCensus;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
-import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.Principal;
+import io.braid.protocol.network.ConnectionState;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import java.io.StringWriter;
@@ -59,11 +59,20 @@ class LiveMetricsTest {
             Map.entry(Errors.class, Errors.CORRUPT_MESSAGE),
             Map.entry(Collection.class, List.of()),
             Map.entry(Function.class, (Function<Uuid, Optional<String>>) id -> Optional.of("topic")),
-            Map.entry(Api.class, ApiCatalog.builder().kafka(ApiKeys.PRODUCE).build().api((short) 0).orElseThrow()),
+            Map.entry(
+                    Api.class,
+                    ApiCatalog.builder()
+                            .kafka(ApiKeys.PRODUCE)
+                            .build()
+                            .api((short) 0)
+                            .orElseThrow()),
             Map.entry(
                     ConnectionState.class,
                     new ConnectionState(
-                            1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS)),
+                            1,
+                            "PLAINTEXT",
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                            Principal.ANONYMOUS)),
             Map.entry(
                     GroupCensus.class,
                     new GroupCensus(
@@ -111,9 +120,11 @@ class LiveMetricsTest {
     }
 
     /** Makes two rounds, because some methods publish the values that others have recorded. */
-    private void record(JavaClasses production, NodeMetrics metrics, Object recorder) throws ReflectiveOperationException {
+    private void record(JavaClasses production, NodeMetrics metrics, Object recorder)
+            throws ReflectiveOperationException {
         List<JavaMethod> called = production.get(recorder.getClass()).getMethods().stream()
-                .filter(method -> Arrays.asList(recorder.getClass().getMethods()).contains(method.reflect()))
+                .filter(method ->
+                        Arrays.asList(recorder.getClass().getMethods()).contains(method.reflect()))
                 .filter(LiveMetricsTest::isCalled)
                 .sorted(Comparator.comparing(JavaMethod::getFullName))
                 .toList();
@@ -140,18 +151,20 @@ class LiveMetricsTest {
                 .map(JavaAccess::getOrigin)
                 .filter(caller -> hasSameSignature(method, caller))
                 .toList();
-        // Events of an interface reach the recorder only if its forwarding listener, where there is one, passes them on.
+        // Events of an interface reach the recorder only if its forwarding listener, where there is one, passes them
+        // on.
         boolean hasForwardingListener = method.getOwner().getAllRawInterfaces().stream()
                 .filter(type -> type.getMethods().stream().anyMatch(other -> hasSameSignature(method, other)))
                 .flatMap(type -> type.getAllSubclasses().stream())
-                .anyMatch(listener ->
-                        listener.getFields().stream().anyMatch(field -> field.getRawType().equals(method.getOwner())));
+                .anyMatch(listener -> listener.getFields().stream()
+                        .anyMatch(field -> field.getRawType().equals(method.getOwner())));
         return (!hasForwardingListener || !forwarders.isEmpty())
                 && callers.stream().anyMatch(caller -> !forwarders.contains(caller));
     }
 
     private static boolean hasSameSignature(JavaCodeUnit one, JavaCodeUnit other) {
-        return one.getName().equals(other.getName()) && one.getRawParameterTypes().equals(other.getRawParameterTypes());
+        return one.getName().equals(other.getName())
+                && one.getRawParameterTypes().equals(other.getRawParameterTypes());
     }
 
     private static boolean isInMetrics(JavaClass type) {
@@ -164,7 +177,8 @@ class LiveMetricsTest {
             if (type == boolean.class) {
                 arguments.add(flag);
             } else if (type == long.class) {
-                arguments.add(1_000_000L * (types.length - arguments.size())); // distinct, so that differences are not 0
+                arguments.add(
+                        1_000_000L * (types.length - arguments.size())); // distinct, so that differences are not 0
             } else if (type.isRecord() && !SAMPLES.containsKey(type)) {
                 Constructor<?> constructor = type.getConstructors()[0];
                 arguments.add(constructor.newInstance(samples(constructor.getParameterTypes(), flag)));

@@ -124,7 +124,10 @@ class ClusterTest {
                 "100",
                 "shards.per.pool",
                 "2")) {
-            cluster.createTopic(TOPIC, PARTITIONS, Map.of("retention.bytes", "20000", "segment.ms", "1", "min.insync.replicas", "2"));
+            cluster.createTopic(
+                    TOPIC,
+                    PARTITIONS,
+                    Map.of("retention.bytes", "20000", "segment.ms", "1", "min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
             cluster.take(3).close();
             wipeShards(cluster.data(3));

@@ -203,7 +203,7 @@ public final class Compactor {
                     .find(job.key().idMsb(), job.key().idLsb(), job.key().partition());
             if (batches != null && last.isPresent()) {
                 long endOffset = last.get().lastOffset() + 1;
- shrink(batches.bytesBetween(job.fromOffset(), endOffset), endOffset);
+                shrink(batches.bytesBetween(job.fromOffset(), endOffset), endOffset);
             }
             made.add(new Made(segment, List.copyOf(changes)));
             changes.clear();
@@ -238,7 +238,7 @@ public final class Compactor {
                         source,
                         newestOfProducers(job)::contains,
                         view.transactions().aborted(job.row()),
- removesAbortMarkers,
+                        removesAbortMarkers,
                         decompression);
                 long endOffset = latest.map(job.dirtyOffset(), job.limitOffset());
                 latest.select(nowMs, job.deleteRetentionMs());

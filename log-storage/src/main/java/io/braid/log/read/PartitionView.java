@@ -60,7 +60,7 @@ public final class PartitionView implements ReadableRecords {
             long logStartOffset,
             long nextOffset,
             long sizeBytes,
- long firstAbortMarker) {
+            long firstAbortMarker) {
         this.set = set;
         this.segments = segments;
         this.index = index;

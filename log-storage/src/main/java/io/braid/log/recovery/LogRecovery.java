@@ -1,6 +1,5 @@
 package io.braid.log.recovery;
 
-import io.braid.log.table.PartitionTable;
 import io.braid.log.disk.FileStep;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
@@ -19,6 +18,7 @@ import io.braid.log.sorted.ManifestFile;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.PartitionTable;
 import io.braid.log.write.ForcedMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

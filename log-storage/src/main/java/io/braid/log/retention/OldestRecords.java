@@ -57,7 +57,7 @@ public final class OldestRecords {
             int row = partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
             if (row >= 0 && partitions.logStartOffset(row) == entry.firstOffset()) {
                 long timestampMs = index.batch(batches, entry.firstRow()).maxTimestamp();
- put(row, hash(partitions, row, entry.firstOffset(), ANY_SETTINGS), timestampMs);
+                put(row, hash(partitions, row, entry.firstOffset(), ANY_SETTINGS), timestampMs);
             }
             return true;
         });

@@ -1,18 +1,15 @@
 package io.braid.log.retention;
 
-import io.braid.log.table.TransactionSnapshot;
 import io.braid.log.disk.SegmentGoneException;
-import io.braid.log.index.BatchLocation;
 import io.braid.log.index.IndexSnapshot;
-import io.braid.log.index.PartitionIndex;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionTableSnapshot;
+import io.braid.log.table.TransactionSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.Uuid;
 

@@ -64,7 +64,8 @@ final class RetentionRule {
         if (retained.isEmpty()) {
             return endOffset;
         }
-        long start = earliestSegmentStart(startOffset, retained.get(), retained.get().maxTimestamp());
+        long start =
+                earliestSegmentStart(startOffset, retained.get(), retained.get().maxTimestamp());
         if (start == startOffset) {
             return start;
         }
