@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -17,6 +19,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -123,6 +126,39 @@ class FirstBatchesTest {
             assertThat(produce(direct, "based", 0, records)).isEqualTo(Errors.INVALID_RECORD);
             assertThat(produce(gateway, "based", 0, records)).isEqualTo(Errors.NONE);
         }
+    }
+
+    @Test
+    void httpWriteSucceedsAfterTheProducerStateHasExpired() throws Exception {
+        create("expiring");
+        HttpCalls http = new HttpCalls(node.adminAddress());
+        assertThat(http.post("/v1/topics/expiring/records", "{'value': 1}").status())
+                .isEqualTo(200);
+
+        alterProducerExpiration(AlterConfigOp.OpType.SET);
+        try {
+            TopicPartition partition = new TopicPartition("expiring", 0);
+            ThreeNodes.await("the expiration of the producer", () -> admin.describeProducers(List.of(partition))
+                    .partitionResult(partition)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .activeProducers()
+                    .isEmpty());
+        } finally {
+            alterProducerExpiration(AlterConfigOp.OpType.DELETE);
+        }
+
+        HttpCalls.Reply reply = http.post("/v1/topics/expiring/records", "{'value': 2}");
+        assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+        assertThat(reply.json().at("/records/0/offset").asInt()).isEqualTo(1);
+    }
+
+    private static void alterProducerExpiration(AlterConfigOp.OpType operation) throws Exception {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("producer.id.expiration.ms", "100"), operation);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change)))
+                .all()
+                .get();
     }
 
     private static void create(String topic) throws Exception {

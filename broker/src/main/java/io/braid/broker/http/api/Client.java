@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -71,10 +72,23 @@ public final class Client implements AutoCloseable {
         return ask(OptionalInt.empty(), request, version, 0, type);
     }
 
-    /** The same for a request with records, which count for quotas. */
+    /**
+     * The same for idempotent batches, whose bytes count for quotas. Retries once on NOT_ENOUGH_REPLICAS, because a partition that has expired the
+     * producer's state accepts only the second attempt. The other partitions recognize their batches as duplicates.
+     */
     public <R extends ApiMessage> CompletableFuture<R> send(
             ApiMessage request, int version, int recordBytes, Class<R> type) {
-        return ask(OptionalInt.empty(), request, version, recordBytes, type);
+        return ask(OptionalInt.empty(), request, version, recordBytes, type)
+                .thenCompose(response -> lacksReplicas(response)
+                        ? ask(OptionalInt.empty(), request, version, recordBytes, type)
+                        : CompletableFuture.completedFuture(response));
+    }
+
+    private static boolean lacksReplicas(ApiMessage response) {
+        return response instanceof ProduceResponseData produced
+                && produced.responses().stream()
+                        .flatMap(topic -> topic.partitionResponses().stream())
+                        .anyMatch(partition -> partition.errorCode() == Errors.NOT_ENOUGH_REPLICAS.code());
     }
 
     /** Has a request answered by one broker. */
