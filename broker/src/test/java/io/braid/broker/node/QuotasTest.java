@@ -97,21 +97,25 @@ class QuotasTest {
     @Test
     void partitionsOverTheRateAreRefusedWithTheTimeToWait() throws Exception {
         try (TestNode node = TestNode.start(data);
-                Admin admin = node.admin()) {
+                Admin admin = node.admin();
+                Admin other = node.admin()) {
             Map<String, String> everybody = new HashMap<>();
             everybody.put(ClientQuotaEntity.USER, null);
             set(admin, everybody, "controller_mutation_rate", 2.0);
             CreateTopicsOptions impatient = new CreateTopicsOptions().retryOnQuotaViolation(false);
-            admin.createTopics(List.of(new NewTopic("a", 20, (short) 1)), impatient)
+            admin.createTopics(List.of(new NewTopic("a", 2_000, (short) 1)), impatient)
                     .all()
                     .get();
-            assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("b", 1, (short) 1)), impatient)
+            // The first client waits out its throttle time before it sends again. The second one shares the quota.
+            assertThatThrownBy(() -> other.createTopics(List.of(new NewTopic("b", 1, (short) 1)), impatient)
                             .all()
                             .get())
                     .cause()
                     .isInstanceOfSatisfying(ThrottlingQuotaExceededException.class, e -> assertThat(e.throttleTimeMs())
                             .isPositive());
-            assertThat(admin.listTopics().names().get()).containsExactly("a");
+            try (Admin reader = node.admin()) {
+                assertThat(reader.listTopics().names().get()).containsExactly("a");
+            }
         }
     }
 
