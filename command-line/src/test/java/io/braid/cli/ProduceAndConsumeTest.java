@@ -70,7 +70,7 @@ class ProduceAndConsumeTest {
         "one,  --acks 1",
         "none, --acks 0",
         "set,  --property acks=1 --property linger.ms=20 --property batch.size=2000",
-        "once, --property retries=1000 --property enable.idempotence=false --property max.in.flight.requests.per.connection=1",
+        "once, --property retries=0 --property enable.idempotence=false",
         "zstd, --compression zstd --property request.timeout.ms=9000",
     })
     void everyLineComesBack(String topic, String options) {

@@ -55,9 +55,15 @@ public final class ProducerBuilder<K, V> {
         return this;
     }
 
-    /** Limits how often a batch is resent. By default, only {@code deliveryTimeout} limits retries. */
+    /**
+     * Limits how often a batch is resent. By default, only {@code deliveryTimeout} limits retries. A limit also turns off the
+     * metadata watch, which announces leaders before they accept writes and would use up retries on a new topic.
+     */
     public ProducerBuilder<K, V> retries(int count) {
         retries = count;
+        if (count < Integer.MAX_VALUE) {
+            client.watch(false);
+        }
         return this;
     }
 

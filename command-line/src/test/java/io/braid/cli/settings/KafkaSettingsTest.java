@@ -64,6 +64,8 @@ class KafkaSettingsTest {
                 "max.in.flight.requests.per.connection=1  | maxRequestsInFlight=1,",
                 "max.in.flight.requests.per.connection=99 | maxRequestsInFlight=5,",
                 "retries=3                                | idempotent=true, retries=3]",
+                "retries=3                                | watch=false,",
+                "retries=2147483647                       | watch=true,",
                 "enable.idempotence=false                 | idempotent=false,",
                 "enable.idempotence=true acks=-1          | idempotent=true,",
                 "acks=1                                   | idempotent=false,",
