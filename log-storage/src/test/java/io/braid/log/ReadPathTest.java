@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.read.PartitionView;
 import io.braid.log.segment.Segment;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.ByteArrayOutputStream;
@@ -95,6 +96,24 @@ class ReadPathTest {
                         .orElseThrow()
                         .offset())
                 .isEqualTo(2);
+    }
+
+    /** Otherwise a consumer would miss the deleted records without OFFSET_OUT_OF_RANGE. */
+    @Test
+    void offsetsThatRetentionDeletesAfterTheViewWasTakenAreNotSkipped() throws IOException {
+        append(500);
+        log.reopen();
+        log.append(0, 1, 700);
+        log.reopen();
+        PartitionView before = log.view(0);
+        EntryBatch start = new EntryBatch();
+        start.addLogStart(LogFixture.TOPIC, 1, 0, 0, 1);
+        log.append(start);
+
+        log.log.segments().all().get(0).delete();
+
+        assertThatThrownBy(() -> log.readAll(before)).hasCauseInstanceOf(SegmentGoneException.class);
+        assertThat(log.readAll(0)).isNotEmpty();
     }
 
     /** What is closed is not dead: nobody may be given what comes after it. */

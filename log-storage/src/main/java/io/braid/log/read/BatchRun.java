@@ -99,6 +99,11 @@ public final class BatchRun {
         return segment;
     }
 
+    /** Returns the base offset of the first batch. */
+    long baseOffset() {
+        return baseOffsets[0];
+    }
+
     /** Of the first batch. */
     long position() {
         return positions[0];

@@ -159,16 +159,22 @@ public final class PartitionView implements ReadableRecords {
         if (offset >= end || offset < logStartOffset) {
             return FetchedRecords.EMPTY;
         }
-        return lookWithSameAborts(view -> view.readHere(offset, maxBytes, atLeastOneBatch, end, alloc));
+        return lookWithSameAborts(view -> {
+            BatchRun run = BatchRun.collect(view.index.from(offset), maxBytes, atLeastOneBatch, end);
+            if (run.isEmpty()) {
+                return FetchedRecords.EMPTY;
+            }
+            if (run.baseOffset() > offset && mayHaveLostItsStart()) {
+                throw new SegmentGoneException("retention deleted offset " + offset + " after the view was taken");
+            }
+            return view.withFile(
+                    run.segment(), (segment, file) -> run.read(file, segment.mayBeCold(run.position()), alloc));
+        });
     }
 
-    private FetchedRecords readHere(
-            long offset, int maxBytes, boolean atLeastOneBatch, long end, ByteBufAllocator alloc) throws IOException {
-        BatchRun run = BatchRun.collect(index.from(offset), maxBytes, atLeastOneBatch, end);
-        if (run.isEmpty()) {
-            return FetchedRecords.EMPTY;
-        }
-        return withFile(run.segment(), (segment, file) -> run.read(file, segment.mayBeCold(run.position()), alloc));
+    /** Whether a gap in the offsets can only mean that the log start has moved. The reader then needs a new view to be told so. */
+    private boolean mayHaveLostItsStart() {
+        return set.compacted().isEmpty() && segments.all().stream().anyMatch(Segment::isDropped);
     }
 
     /** Whether the whole batches from {@code offset} on, below {@code endOffset}, have more than so many bytes. May block. */
