@@ -34,7 +34,9 @@ final class RawRecords {
      */
     boolean forEach(ByteBuffer bytes, int at, int size, Sink sink) throws IOException {
         int codec = BatchHeader.compression(bytes, at);
-        return codec == 0 ? plain(bytes, at, sink) : packed(bytes, at, size, CompressionType.forId(codec), sink);
+        // Compaction can leave a header without records, and therefore without a compressed stream.
+        boolean plain = codec == 0 || BatchHeader.count(bytes, at) == 0;
+        return plain ? plain(bytes, at, sink) : packed(bytes, at, size, CompressionType.forId(codec), sink);
     }
 
     private static boolean plain(ByteBuffer batch, int at, Sink sink) {

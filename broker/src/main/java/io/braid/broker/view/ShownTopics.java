@@ -18,7 +18,7 @@ final class ShownTopics implements LogOrderReader.Topics {
     /** Of a topic that was asked about out of turn. */
     private final FoundNames single = new FoundNames();
 
-    private ExpectedBatches expected;
+    private ExpectedBatches expected = new ExpectedBatches();
     private int next;
     private int end;
 

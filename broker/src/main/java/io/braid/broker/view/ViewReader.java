@@ -178,15 +178,14 @@ public final class ViewReader {
     }
 
     private ViewTransactions transactions(WholeLog whole) {
-        return !committed || whole.decided() ? null : new ViewTransactions(shards, whole.shardId());
+        return !committed || whole.decided() ? null : new ViewTransactions(shards, whole);
     }
 
     /** Where readers of committed transactions have to stop now, before an offset that is committed. */
     long stableOffset(WholeLog whole, long committedOffset) throws IOException {
         return whole.decided()
                 ? committedOffset
-                : new ViewTransactions(shards, whole.shardId())
-                        .firstHeld(topics(whole), whole.offsets(), committedOffset);
+                : new ViewTransactions(shards, whole).firstHeld(topics(whole), whole.offsets(), committedOffset);
     }
 
     private boolean isAsStored() {

@@ -3,7 +3,9 @@ package io.braid.broker.view;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.WholeLog;
 import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.read.EntryView;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
 import io.braid.protocol.records.BatchHeader;
@@ -40,11 +42,13 @@ final class ViewTransactions {
 
     private final Shards shards;
     private final int shardId;
+    private final EntryView entries;
     private final Map<Partition, PartitionSnapshot> known = new HashMap<>();
 
-    ViewTransactions(Shards shards, int shardId) {
+    ViewTransactions(Shards shards, WholeLog whole) {
         this.shards = shards;
-        this.shardId = shardId;
+        this.shardId = whole.shardId();
+        this.entries = whole.entries();
     }
 
     /**
@@ -88,6 +92,8 @@ final class ViewTransactions {
         if (found.values().stream().anyMatch(one -> one.error() != Errors.NONE)) {
             throw new SegmentGoneException("shard " + shardId + " is not led here any more");
         }
+        // The reader's segments may still hold aborted records that a later compaction has removed and forgotten.
+        entries.checkNotCompacted();
         known.putAll(found);
     }
 

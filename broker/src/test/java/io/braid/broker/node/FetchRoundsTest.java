@@ -7,12 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -29,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks fetches that name several partitions, on a node with one shard. */
+/** Checks the exact contents of fetch responses, on a node with one shard. */
 @Timeout(180)
 class FetchRoundsTest {
     private static final int BY_ID = 13;
@@ -77,7 +82,7 @@ class FetchRoundsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = TestNode.start(data, "shards.per.pool", "1");
+        node = TestNode.start(data, "shards.per.pool", "1", "log.cleaner.backoff.ms", "50");
         admin = node.admin();
         producer = node.producer("linger.ms", "0");
     }
@@ -106,11 +111,53 @@ class FetchRoundsTest {
             FetchResponseData full = connection.call(
                     ApiKeys.FETCH, BY_ID, request(session, 1, view.at(0)).setMaxBytes(1));
             FetchResponseData next = connection.call(ApiKeys.FETCH, BY_ID, request(session, 2, filler.at(1)));
+            for (int epoch = 3; view.batchesIn(next).isEmpty(); epoch++) {
+                next = connection.call(
+                        ApiKeys.FETCH, BY_ID, request(session, epoch)); // segments changed during the read
+            }
 
             assertThat(filler.batchesIn(full)).containsExactly(1);
             assertThat(view.batchesIn(full)).isEmpty();
             assertThat(view.batchesIn(next)).startsWith(1);
         }
+    }
+
+    @Test
+    void viewShowsTheRecordsThatCompactionByARuleHasKept() throws Exception {
+        Topic source = create("once.1", Map.of("segment.ms", "100", "min.cleanable.dirty.ratio", "0.01"));
+        Topic view = create("once", Map.of("view.of", "once."));
+        try (KafkaProducer<byte[], byte[]> gzip = node.producer("compression.type", "gzip", "linger.ms", "0")) {
+            for (byte key : new byte[] {1, 2, 1}) {
+                gzip.send(new ProducerRecord<>(source.name(), new byte[] {key}, new byte[1000]))
+                        .get();
+            }
+        }
+        AlterConfigOp compact = new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "once.*"), List.of(compact)))
+                .all()
+                .get();
+
+        try (RawConnection connection = new RawConnection(node)) {
+            long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+            while (keys(connection, source).size() != 2) {
+                Thread.sleep(20);
+            }
+
+            List<Integer> shown = keys(connection, view);
+            while (shown.isEmpty() && System.nanoTime() < deadlineNs) {
+                shown = keys(connection, view); // empty if the set of segments changes during the read
+            }
+            assertThat(shown).containsExactly(2, 1);
+        }
+    }
+
+    private static List<Integer> keys(RawConnection connection, Topic topic) throws Exception {
+        FetchResponseData response = connection.call(ApiKeys.FETCH, BY_ID, request(0, -1, topic.at(0)));
+        List<Integer> keys = new ArrayList<>();
+        topic.in(response).forEach(partition -> ((MemoryRecords) partition.records())
+                .records()
+                .forEach(record -> keys.add((int) record.key().get())));
+        return keys;
     }
 
     @ParameterizedTest

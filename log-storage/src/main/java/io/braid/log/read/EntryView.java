@@ -2,6 +2,7 @@ package io.braid.log.read;
 
 import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.index.LsnMarks;
+import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Optional;
 public final class EntryView {
     private final SegmentSet set;
     private final List<Segment> segments;
+    private final CompactedSet compacted;
     private final int truncations;
     private final int logTag;
     private final long startLsn;
@@ -32,6 +34,7 @@ public final class EntryView {
         this.offsets = new LogOffsets(countedFrom);
         this.set = set;
         this.segments = set.all();
+        this.compacted = set.compacted();
         this.truncations = set.truncations();
         this.logTag = logTag;
         this.startLsn = set.startLsn(nextLsn);
@@ -56,9 +59,22 @@ public final class EntryView {
         return nextLsn;
     }
 
-    /** Lowest LSN of which anything may be left, sorted segments included; {@link #nextLsn} when there is nothing. */
+    /** Lowest LSN of which anything may be left, sorted and compacted segments included; {@link #nextLsn} when there is nothing. */
     public long firstLsn() {
-        return segments.isEmpty() ? nextLsn : segments.get(0).firstLsn();
+        long first = segments.isEmpty() ? nextLsn : segments.get(0).firstLsn();
+        for (CompactedSet.Member member : compacted.members()) {
+            first = Math.min(first, member.segment().firstLsn());
+        }
+        return first;
+    }
+
+    CompactedSet compacted() {
+        return compacted;
+    }
+
+    /** Throws if the set of compacted segments has changed since this view was taken. */
+    public void checkNotCompacted() throws SegmentGoneException {
+        compacted.verify();
     }
 
     /** Whether reading from {@code lsn} on touches only what was written lately and is almost surely in memory. */

@@ -2,6 +2,7 @@ package io.braid.log.read;
 
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.protocol.records.BatchHeader;
@@ -34,6 +35,7 @@ public final class LogOrderReader {
 
     private final AppendedOrder appended = new AppendedOrder();
     private final SortedOrder sorted;
+    private final SortedWindows windows;
 
     public LogOrderReader() {
         this(SortedWindows.SHARED);
@@ -41,11 +43,12 @@ public final class LogOrderReader {
 
     /** @param windows where it finds the order of sorted segments */
     public LogOrderReader(SortedWindows windows) {
+        this.windows = windows;
         sorted = new SortedOrder(windows);
     }
 
     /**
-     * Reads wanted batches, the first of which may begin before {@code fromOffset} and hold it. What is gone is passed over.
+     * Reads wanted batches, the first of which may begin before {@code fromOffset} and hold it. Skips deleted batches, and returns compacted batches as compaction left them.
      *
      * @param view of the log as it is now
      * @param fromOffset of the first record that is wanted
@@ -61,11 +64,30 @@ public final class LogOrderReader {
         long endLsn = Math.min(offsets.lsn(endOffset), view.nextLsn());
         OrderedPass pass = new OrderedPass(offsets, fromOffset, endLsn, maxBytes, topics, sink);
         long lsn = offsets.lsn(fromOffset);
-        while (lsn < endLsn && pass.goesOn()) {
-            Optional<EntryView.Extent> extent = view.from(lsn);
-            lsn = extent.isEmpty() ? endLsn : read(view, extent.get(), lsn, pass);
+        if (view.compacted().isEmpty()) {
+            lsn = readSegments(view, lsn, pass);
+        } else {
+            CompactedOrder compacted = new CompactedOrder(view, windows, lsn, pass, sink);
+            long firstOrdinaryLsn =
+                    view.from(lsn).map(extent -> extent.segment().firstLsn()).orElse(endLsn);
+            if (compacted.offerBelow(Math.min(firstOrdinaryLsn, endLsn))) {
+                lsn = readSegments(
+                        view, lsn, new OrderedPass(offsets, fromOffset, endLsn, maxBytes, topics, compacted));
+                compacted.offerBelow(lsn);
+            }
+            lsn = compacted.stoppedLsn(lsn);
         }
-        return Math.max(fromOffset, offsets.of(Math.min(lsn, endLsn)));
+        return Math.max(fromOffset, offsets.of(lsn));
+    }
+
+    /** Reads the ordinary segments, and returns the LSN to continue from. */
+    private long readSegments(EntryView view, long fromLsn, OrderedPass pass) throws IOException {
+        long lsn = fromLsn;
+        while (lsn < pass.endLsn() && pass.goesOn()) {
+            Optional<EntryView.Extent> extent = view.from(lsn);
+            lsn = extent.isEmpty() ? pass.endLsn() : read(view, extent.get(), lsn, pass);
+        }
+        return Math.min(lsn, pass.endLsn());
     }
 
     /**
@@ -79,14 +101,20 @@ public final class LogOrderReader {
         LogOffsets offsets = view.offsets();
         long endLsn = Math.min(offsets.lsn(endOffset), view.nextLsn());
         List<OffsetAndTimestamp> found = new ArrayList<>();
+        long compactedFromLsn = Long.MAX_VALUE;
+        long compactedEndLsn = 0;
+        for (CompactedSet.Member member : view.compacted().members()) {
+            if (reaches(member.segment(), timestampMs, topics)) {
+                compactedFromLsn = Math.min(compactedFromLsn, member.segment().firstLsn());
+                compactedEndLsn = Math.max(compactedEndLsn, member.segment().endLsn());
+            }
+        }
         long lsn = view.firstLsn();
         while (lsn < endLsn && found.isEmpty()) {
             Optional<EntryView.Extent> extent = view.from(lsn);
-            if (extent.isEmpty()) {
-                break;
-            }
-            long end = Math.min(endLsn, extent.get().endLsn());
-            if (reaches(extent.get().segment(), timestampMs, topics)) {
+            long end = Math.min(endLsn, extent.map(EntryView.Extent::endLsn).orElse(endLsn));
+            if ((lsn < compactedEndLsn && compactedFromLsn < end)
+                    || (extent.isPresent() && reaches(extent.get().segment(), timestampMs, topics))) {
                 long at = offsets.of(lsn);
                 while (at < offsets.of(end) && found.isEmpty()) {
                     at = read(view, at, offsets.of(end), MAX_SEARCH_BYTES, topics, batch -> {

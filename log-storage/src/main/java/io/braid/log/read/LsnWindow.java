@@ -2,7 +2,9 @@ package io.braid.log.read;
 
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.rows.RowCursor;
+import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -123,8 +125,12 @@ final class LsnWindow {
         return fromLsn + lsns[i];
     }
 
-    boolean hasBaseOffset(int i, long baseOffset) {
-        return baseOffsets[i] == (int) baseOffset;
+    /** Checks the bytes that were read for the batch against the index and their CRC. */
+    boolean matches(int i, ByteBuffer bytes, int at) {
+        return sizes[i] >= BatchHeader.SIZE
+                && BatchHeader.sizeInBytes(bytes, at) == sizes[i]
+                && baseOffsets[i] == (int) BatchHeader.baseOffset(bytes, at)
+                && BatchHeader.verifyCrc(bytes, at, sizes[i]);
     }
 
     /** Its offsets. */

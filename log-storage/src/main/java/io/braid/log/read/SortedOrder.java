@@ -3,7 +3,6 @@ package io.braid.log.read;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.Segment;
-import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -94,11 +93,7 @@ final class SortedOrder {
         if (!pass.wants(window.topicIdMsb(next), window.topicIdLsb(next))) {
             return true;
         }
-        boolean good = size >= BatchHeader.SIZE
-                && BatchHeader.sizeInBytes(copies, at) == size
-                && window.hasBaseOffset(next, BatchHeader.baseOffset(copies, at))
-                && BatchHeader.verifyCrc(copies, at, size);
-        if (!good) {
+        if (!window.matches(next, copies, at)) {
             throw new CorruptBatchException(
                     segment.file().path().getFileName() + ": no good batch at position " + window.position(next));
         }
