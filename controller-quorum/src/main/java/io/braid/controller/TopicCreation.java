@@ -113,12 +113,19 @@ final class TopicCreation {
             }
         }
         PoolImage pool = existing.map(this::grown).orElseGet(() -> makePool(poolClass, wantedReplication(topic)));
-        if (even && isDefault(topic) && pool.wantedReplicationFactor() < NewTopicDefaults.MOST_REPLICAS) {
-            pool = pool.with(pool.replicationFactor(), NewTopicDefaults.MOST_REPLICAS, pool.uncleanElection());
-            madePools.put(pool.id(), pool);
-            records.add(MetadataRecord.PoolChanged.of(pool));
-        }
+        pool = withWantedReplicas(pool, topic);
         return created(topic, place(topic, pool), pool);
+    }
+
+    /** Lets the pool of a topic with the default replication factor gain replicas when brokers join. */
+    private PoolImage withWantedReplicas(PoolImage pool, NewTopic topic) {
+        if (!even || !isDefault(topic) || pool.wantedReplicationFactor() >= NewTopicDefaults.MOST_REPLICAS) {
+            return pool;
+        }
+        PoolImage changed = pool.with(pool.replicationFactor(), NewTopicDefaults.MOST_REPLICAS, pool.uncleanElection());
+        madePools.put(pool.id(), changed);
+        records.add(MetadataRecord.PoolChanged.of(changed));
+        return changed;
     }
 
     private Item created(NewTopic topic, Placements at, PoolImage pool) {
@@ -138,20 +145,42 @@ final class TopicCreation {
     private Item createView(NewTopic asked) {
         NewTopic one = asked.withPartitions(1);
         Optional<Item> refused = checkName(one).or(() -> checkCounts(one)).or(() -> checkShown(one));
-        if (refused.isEmpty() && ordinaryPools().isEmpty()) {
-            refused = checkReplication(one);
-            if (refused.isEmpty()) {
-                makePool(PoolClass.ORDINARY, wantedReplication(one));
-            }
-        }
         if (refused.isPresent()) {
             return refused.get();
         }
-        List<PoolImage> pools = ordinaryPools();
+        boolean selective = ViewShards.areSelective(image);
+        List<PoolImage> pools = selective ? poolsFor(one) : ordinaryPools();
+        if (pools.isEmpty()) {
+            refused = checkReplication(one);
+            if (refused.isPresent()) {
+                return refused.get();
+            }
+            PoolImage pool = makePool(PoolClass.ORDINARY, wantedReplication(one));
+            pools = List.of(selective ? withWantedReplicas(pool, one) : pool);
+        }
         ViewShards.Cover cover = ViewShards.Cover.NONE.with(pools);
         NewTopic view = asked.withPartitions(cover.partitionCount());
         refused = checkLimits(view);
         return refused.isPresent() ? refused.get() : created(view, Placements.of(cover.placements()), pools.get(0));
+    }
+
+    /**
+     * Returns the pools that a new view covers: the pools of its topics, and the pool in which topics are created by default. If none of these exists,
+     * returns the pool with the view's own replication factor, if there is one.
+     */
+    private List<PoolImage> poolsFor(NewTopic view) {
+        String prefix = view.configs().get(TopicImage.VIEW_OF);
+        Set<Integer> ids = new HashSet<>();
+        image.forEachTopic(topic -> {
+            if (topic.name().startsWith(prefix) && !topic.isView()) {
+                ids.add(ViewShards.poolOf(topic));
+            }
+        });
+        NewTopic byDefault = NewTopic.of(view.id(), view.name(), 1, NewTopic.DEFAULT_COUNT, Map.of());
+        findPool(PoolClass.ORDINARY, byDefault).ifPresent(pool -> ids.add(pool.id()));
+        List<PoolImage> pools =
+                ordinaryPools().stream().filter(pool -> ids.contains(pool.id())).toList();
+        return pools.isEmpty() ? findPool(PoolClass.ORDINARY, view).stream().toList() : pools;
     }
 
     /** Looks at all topics, as a view is made but seldom. */

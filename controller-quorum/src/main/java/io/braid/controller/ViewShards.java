@@ -4,17 +4,20 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.PartitionsAdded;
 import io.braid.image.MetadataRecord.ShardChanged;
+import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.Placement;
 import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * The partitions of views: one for each shard that may hold what a view shows, whichever topics there are. Shards that are added later get further partitions,
- * so that those that readers know stay what they are. Pure.
+ * Decides the partitions of views: one for each shard of each pool that a view covers. A view covers a pool from the moment the pool has a topic under its
+ * prefix, so the outage of an unrelated pool does not affect it. Partitions are only ever appended, so existing partitions and offsets keep their meaning. Pure.
  */
 final class ViewShards {
     private ViewShards() {}
@@ -56,20 +59,64 @@ final class ViewShards {
         return pool.poolClass() != PoolClass.INTERNAL_AND_COMPACTED;
     }
 
-    /** A decision, and what follows from it for the views where it adds shards. */
+    /** Whether views cover only the pools that they need. Below that level, every view covers every pool. */
+    static boolean areSelective(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.DEFERRED_MARKERS;
+    }
+
+    /** Extends a decision with the partitions that views need for the shards and topics that it creates. */
     static Decision follow(Decision decision, ClusterImage image) {
-        if (decision.records().stream().noneMatch(record -> addsShard(record, image))) {
+        List<TopicImage> views = new ArrayList<>(image.views());
+        Map<Integer, List<TopicImage>> createdByPool = new HashMap<>();
+        boolean addsShards = false;
+        for (MetadataRecord record : decision.records()) {
+            addsShards |= addsShard(record, image);
+            if (record instanceof TopicCreated created) {
+                TopicImage topic = created.topic();
+                if (topic.isView()) {
+                    views.add(topic);
+                } else if (areSelective(image)) {
+                    createdByPool
+                            .computeIfAbsent(poolOf(topic), id -> new ArrayList<>())
+                            .add(topic);
+                }
+            }
+        }
+        if (!addsShards && views.stream().noneMatch(view -> lacksPool(view, createdByPool))) {
             return decision;
         }
         ClusterImage then = image.apply(image.version(), decision.records());
         List<MetadataRecord> records = new ArrayList<>(decision.records());
         for (TopicImage view : then.views()) {
-            Cover all = Cover.of(view).with(then.pools());
+            Cover all = Cover.of(view)
+                    .with(then.pools().stream()
+                            .filter(pool -> !areSelective(image)
+                                    || covers(view, pool.id())
+                                    || showsAny(view, createdByPool.getOrDefault(pool.id(), List.of())))
+                            .toList());
             if (all.partitionCount() > view.partitionCount()) {
                 records.add(new PartitionsAdded(view.id(), all.partitionCount(), all.placements()));
             }
         }
         return new Decision(records, decision.result());
+    }
+
+    /** Returns the pool of a topic that is not a view; all of its partitions are in that pool. */
+    static int poolOf(TopicImage topic) {
+        return topic.placements().last().poolId();
+    }
+
+    private static boolean lacksPool(TopicImage view, Map<Integer, List<TopicImage>> createdByPool) {
+        return createdByPool.entrySet().stream()
+                .anyMatch(pool -> !covers(view, pool.getKey()) && showsAny(view, pool.getValue()));
+    }
+
+    private static boolean covers(TopicImage view, int poolId) {
+        return Cover.of(view).shardsOf(poolId) > 0;
+    }
+
+    private static boolean showsAny(TopicImage view, List<TopicImage> topics) {
+        return topics.stream().anyMatch(topic -> view.shows(topic.name()));
     }
 
     private static boolean addsShard(MetadataRecord record, ClusterImage image) {

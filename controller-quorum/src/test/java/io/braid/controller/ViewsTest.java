@@ -20,9 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ViewsTest {
-    private final Brokers brokers = new Brokers(1);
+    private Brokers brokers = new Brokers(1);
     private long nextId = 1;
 
     private Item create(String name, Map<String, String> configs) {
@@ -104,6 +105,73 @@ class ViewsTest {
         List<Integer> all = shards(topic("all"));
         assertThat(all).startsWith(grown.toArray(Integer[]::new)).containsExactlyInAnyOrderElementsOf(ordinaryShards());
         assertThat(image().pools().size()).isGreaterThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scratch in.a all", "in.a all scratch", "in.a scratch all", "scratch all in.a"})
+    void aViewDoesNotCoverThePoolOfAnUnrelatedTopic(String order) {
+        brokers.join(2);
+        for (String name : order.split(" ", -1)) {
+            Item created = name.equals("all")
+                    ? createView(name, "in.")
+                    : brokers.topic(name, 1, name.equals("scratch") ? 1 : 2);
+            assertThat(created.error()).isEqualTo(Errors.NONE);
+        }
+        assertThat(shards(topic("all"))).isEqualTo(shardsInPoolOf("in.a"));
+    }
+
+    @Test
+    void aLaterTopicInAnExistingPoolAppendsThatPoolToItsViewsOnly() {
+        brokers.join(2);
+        brokers.topic("scratch", 1, 1);
+        createView("all", "in.");
+        createView("others", "other.");
+        List<Integer> before = shards(topic("all"));
+
+        brokers.topic("in.single", 1, 1);
+        brokers.topic("in.second", 1, 1);
+
+        List<Integer> expected = new ArrayList<>(before);
+        expected.addAll(shardsInPoolOf("in.single"));
+        assertThat(shards(topic("all"))).isEqualTo(expected);
+        assertThat(shards(topic("others"))).isEqualTo(before);
+    }
+
+    @Test
+    void aViewCoversTopicsThatPrecedeItInTheSameCommand() {
+        brokers.join(2);
+        brokers.topic("scratch", 1, 1);
+        brokers.topic("replicated", 1, 2);
+        create(
+                NewTopic.of(new Uuid(1, 2), "d1", 1, 1, Map.of()),
+                NewTopic.of(new Uuid(1, 1), "all", 1, 2, Map.of(TopicImage.VIEW_OF, "d")));
+        assertThat(shards(topic("all"))).containsAll(shardsInPoolOf("d1"));
+    }
+
+    @Test
+    void aViewFromLevelEightKeepsItsPartitionsAfterTheUpgrade() {
+        brokers = new Brokers(3, MetadataVersion.PREFIXES);
+        brokers.topic("in.a", 1, 3);
+        createView("all", "in.");
+        brokers.topic("scratch", 1, 1);
+        List<Integer> before = shards(topic("all"));
+        assertThat(before).isEqualTo(ordinaryShards());
+
+        brokers.controller().apply(new Command.RaiseMetadataVersion(MetadataVersion.LATEST));
+        brokers.topic("unrelated", 1, 2);
+        assertThat(shards(topic("all"))).isEqualTo(before);
+
+        brokers.topic("in.b", 1, 2);
+        assertThat(shards(topic("all")))
+                .startsWith(before.toArray(Integer[]::new))
+                .containsAll(shardsInPoolOf("in.b"));
+    }
+
+    private List<Integer> shardsInPoolOf(String topic) {
+        return image().shards().stream()
+                .filter(shard -> shard.poolId() == ViewShards.poolOf(topic(topic)))
+                .map(ShardImage::id)
+                .toList();
     }
 
     @Test
