@@ -2,8 +2,8 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.ClusterImage;
-import io.braid.log.SharedLog;
 import io.braid.log.table.PartitionTable;
 import java.util.HashMap;
 import java.util.List;
@@ -26,14 +26,14 @@ final class ClosedTopics {
     /** No request arrives so late after the next one. */
     private static final long LONGEST_DELAY_MS = 300_000;
 
-    private final ShardHost host;
-    private final SharedLog log;
+    private final Participation.Host host;
+    private final ShardStore log;
     private final ShardReplica replica;
     private final Map<Uuid, Closed> closed = new HashMap<>();
     /** Attempts that were given up, perhaps before they came here. */
     private final Map<Uuid, GivenUp> givenUp = new HashMap<>();
 
-    ClosedTopics(ShardHost host, SharedLog log, ShardReplica replica) {
+    ClosedTopics(Participation.Host host, ShardStore log, ShardReplica replica) {
         this.host = host;
         this.log = log;
         this.replica = replica;
@@ -48,8 +48,7 @@ final class ClosedTopics {
      * The offsets at which the topic's partitions here end, all together; {@link #NOT_EMPTY} when one of them has records, if only such as no
      * consumer sees. While it stays the same nothing was written.
      */
-    static long ends(SharedLog log, Uuid topic) {
-        PartitionTable partitions = log.partitions();
+    static long ends(PartitionTable partitions, Uuid topic) {
         long[] ends = new long[1];
         partitions.forEachOfTopic(topic.getMostSignificantBits(), topic.getLeastSignificantBits(), row -> {
             boolean empty = partitions.logStartOffset(row) == partitions.nextOffset(row);
@@ -75,7 +74,7 @@ final class ClosedTopics {
         if (current != null && decider.isSupersededBy(current.decider())) {
             return -1; // otherwise the end of this late attempt would reopen the topic during the current one
         }
-        long ends = ends(log, topic);
+        long ends = ends(log.partitions(), topic);
         GivenUp over = givenUp.get(topic);
         if (ends == NOT_EMPTY
                 || !due.test(ends)

@@ -1,8 +1,8 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.ClusterImage;
-import io.braid.log.SharedLog;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.retention.RetentionPolicy;
@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -27,19 +28,24 @@ import org.slf4j.LoggerFactory;
 final class ShardDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeletions.class);
 
-    private final ShardHost host;
-    private final SharedLog log;
+    private final Participation.Host host;
+    private final ShardStore log;
     private final ShardReplica replica;
-    private final Acknowledgements acks;
+    private final Supplier<RetentionScan> scans;
     private final Executor background;
 
     private boolean retaining;
 
-    ShardDeletions(ShardHost host, SharedLog log, ShardReplica replica, Acknowledgements acks, Executor background) {
+    ShardDeletions(
+            Participation.Host host,
+            ShardStore log,
+            ShardReplica replica,
+            Supplier<RetentionScan> scans,
+            Executor background) {
         this.host = host;
         this.log = log;
         this.replica = replica;
-        this.acks = acks;
+        this.scans = scans;
         this.background = background;
     }
 
@@ -65,7 +71,7 @@ final class ShardDeletions {
         } else {
             try {
                 replica.appendLogStart(topicId, partition, target, nowMs);
-                acks.whenCommitted(log.nextLsn(), new LogStartAck(target, answer));
+                host.whenCommitted(log.nextLsn(), error -> answer.answer(error, error == Errors.NONE ? target : -1));
                 host.onControlEntry();
             } catch (LogFullException e) {
                 answer.answer(Errors.KAFKA_STORAGE_ERROR, -1);
@@ -73,18 +79,6 @@ final class ShardDeletions {
                 host.goOffline(e);
                 answer.answer(Errors.KAFKA_STORAGE_ERROR, -1);
             }
-        }
-    }
-
-    private record LogStartAck(long logStart, Shards.LogStartAnswer answer) implements WaitingAcks.Ack {
-        @Override
-        public void reached() {
-            answer.answer(Errors.NONE, logStart);
-        }
-
-        @Override
-        public void failed(Errors error) {
-            answer.answer(error, -1);
         }
     }
 
@@ -124,7 +118,7 @@ final class ShardDeletions {
         if (retaining || host.offline()) {
             return;
         }
-        RetentionScan scan = log.retentionScan();
+        RetentionScan scan = scans.get();
         if (host.leaderEpoch() < 0) {
             background.execute(() -> scan.capRoll(policy));
             return;
@@ -133,7 +127,7 @@ final class ShardDeletions {
         int leaderEpoch = host.leaderEpoch();
         background.execute(() -> {
             List<LogStartAdvance> found = found(scan, policy, nowMs);
-            host.thread().submitSurely(later -> {
+            host.submit(later -> {
                 retaining = false;
                 if (host.leaderEpoch() != leaderEpoch) {
                     return; // the scanned batches may have been truncated and replaced

@@ -90,8 +90,8 @@ final class ShardHost implements Participation.Host {
         this.cutOff = new LeaderIsolation(replica);
         this.held = new HeldAppends(replica);
         this.participation = new Participation(this, store, replica, around.transactions());
-        this.deletions = new ShardDeletions(this, log, replica, acks, around.background());
-        this.closed = new ClosedTopics(this, log, replica);
+        this.deletions = new ShardDeletions(this, store, replica, log::retentionScan, around.background());
+        this.closed = new ClosedTopics(this, store, replica);
         this.withdrawal = new InSyncWithdrawal(
                 around.config().brokerId(), log.lostEntries().isPresent());
         this.inSync = new InSyncChanges(shardId, replica, withdrawal, around.proposer(), thread, this::markDirty);

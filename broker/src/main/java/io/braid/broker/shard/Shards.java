@@ -174,7 +174,8 @@ public final class Shards implements AutoCloseable {
                         host.offline()
                                 ? new long[0]
                                 : topics.stream()
-                                        .mapToLong(topic -> ClosedTopics.ends(host.log(), topic))
+                                        .mapToLong(topic ->
+                                                ClosedTopics.ends(host.log().partitions(), topic))
                                         .toArray()));
         if (!asked) {
             answer.complete(new long[0]);
