@@ -4,6 +4,7 @@ import io.braid.broker.shard.TransactionalWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.protocol.Errors;
 
 /** What clients and brokers say to each other, as far as a client's correctness hangs on it. All immutable. */
@@ -11,19 +12,25 @@ final class ClientMessages {
     private ClientMessages() {}
 
     /**
-     * @param leaderEpoch as the client's metadata says, -1 when it does not know
      * @param batch copied by the broker before it writes into it
-     * @param acksAll whether to answer when it is committed, not when it is appended
      * @param writer of a transactional batch
+     * @param expectedOffset of a conditional append
      */
     record Produce(
-            int partition, int leaderEpoch, ByteBuffer batch, boolean acksAll, Optional<TransactionalWriter> writer) {}
+            Partition partition, ByteBuffer batch, Optional<TransactionalWriter> writer, OptionalLong expectedOffset) {
+        Produce(Partition partition, ByteBuffer batch, Optional<TransactionalWriter> writer) {
+            this(partition, batch, writer, OptionalLong.empty());
+        }
+    }
 
-    /** @param hint who leads, as far as the broker knows */
+    /**
+     * @param baseOffset of the batch, or the end of the partition if the condition was rejected
+     * @param hint the leader in the broker's metadata
+     */
     record Produced(Errors error, long baseOffset, Route hint) {}
 
     /** @param committed whether to answer with batches of transactions that have ended only */
-    record Fetch(int partition, int leaderEpoch, long offset, boolean committed) {}
+    record Fetch(Partition partition, int leaderEpoch, long offset, boolean committed, int maxBatches) {}
 
     /** A transaction of which there are batches in an answer, but which was aborted. */
     record Aborted(long producerId, long firstOffset) {}
@@ -52,10 +59,4 @@ final class ClientMessages {
     record Route(int leader, int leaderEpoch) {
         static final Route UNKNOWN = new Route(-1, -1);
     }
-
-    /**
-     * @param routes by partition; empty while the topic is not known
-     * @param coordinators of transactional ids, by partition of their topic
-     */
-    record Metadata(long version, List<Route> routes, List<Route> coordinators) {}
 }

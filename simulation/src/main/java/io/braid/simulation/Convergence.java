@@ -67,18 +67,14 @@ final class Convergence {
     }
 
     private void clients(List<String> missing) {
-        missing.addAll(cluster.oracle.transactions().open());
+        cluster.workloads().forEach(workload -> missing.addAll(workload.missing()));
         for (SimClient client : cluster.clients()) {
             for (ModelProducer producer : client.producers()) {
                 if (!cluster.oracle.shardOf(producer.partition()).lost() && !producer.idle()) {
                     missing.add(producer.toString());
                 }
             }
-            for (TransactionalId id : client.transactionalIds()) {
-                if (!id.idle()) {
-                    missing.add("an end of what " + id.name() + " does");
-                }
-            }
+
             for (ModelConsumer consumer : client.consumers()) {
                 long end = cluster.oracle.shardOf(consumer.partition()).nextOffset(consumer.partition());
                 boolean promised = !cluster.oracle.shardOf(consumer.partition()).lost()
@@ -86,7 +82,7 @@ final class Convergence {
                                 && cluster.oracle.transactions().mayHang(consumer.partition()));
                 if (promised && consumer.position() < end) {
                     missing.add(
-                            "a consumer of p" + consumer.partition() + " at " + end + ", not " + consumer.position());
+                            "a consumer of " + consumer.partition() + " at " + end + ", not " + consumer.position());
                 }
             }
         }

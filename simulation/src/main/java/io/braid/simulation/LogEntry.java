@@ -5,6 +5,7 @@ import io.braid.log.entry.EntryType;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import org.apache.kafka.common.Uuid;
 
 /**
  * One entry of a shard's log, as it is on a disk or on its way to another replica. Immutable.
@@ -48,8 +49,23 @@ record LogEntry(
         return new LogEntry(toLsn, false, EntryType.TRUNCATION, 0, 0, 0, 0, 0, null);
     }
 
+    LogEntry withPayload(ByteBuffer other) {
+        return new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, partition, offset, other);
+    }
+
     boolean isBatch() {
         return type == EntryType.BATCH;
+    }
+
+    boolean isBatchOf(Partition of) {
+        return isBatch()
+                && partition == of.index()
+                && idMsb == of.topicId().getMostSignificantBits()
+                && idLsb == of.topicId().getLeastSignificantBits();
+    }
+
+    Partition topicPartition() {
+        return new Partition(new Uuid(idMsb, idLsb), partition);
     }
 
     /** LSN of what follows it. */
@@ -79,7 +95,7 @@ record LogEntry(
     @Override
     public String toString() {
         String what = isBatch()
-                ? " p" + partition + " offsets " + offset + "-" + lastOffset() + " producer "
+                ? " " + topicPartition() + " offsets " + offset + "-" + lastOffset() + " producer "
                         + BatchHeader.producerId(payload, 0) + " seq " + BatchHeader.baseSequence(payload, 0)
                 : " type " + type;
         return lsn + "@" + leaderEpoch + what;

@@ -1,5 +1,8 @@
 package io.braid.simulation;
 
+import io.braid.log.read.LogOffsets;
+import io.braid.log.table.LogTables;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Finds entries in a list of those that follow each other in a log: each has an LSN of its own, and takes more when it counts its records. Stateless. */
@@ -24,5 +27,28 @@ final class Lsns {
     /** LSN of what follows the last entry. */
     static long end(List<LogEntry> entries) {
         return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).nextLsn();
+    }
+
+    /** Returns the view offsets of a log. */
+    static LogOffsets offsets(List<LogEntry> log) {
+        return new LogOffsets(log.stream()
+                .filter(LogEntry::counts)
+                .mapToLong(LogEntry::lsn)
+                .findFirst()
+                .orElse(LogTables.NEVER));
+    }
+
+    /** Returns the batches that have a record between two view offsets, the second one exclusive. */
+    static List<LogEntry> batches(List<LogEntry> log, LogOffsets offsets, long from, long to) {
+        List<LogEntry> batches = new ArrayList<>();
+        for (int i = Math.max(0, index(log, offsets.lsn(from)) - 1);
+                i < log.size() && offsets.of(log.get(i).lsn()) < to;
+                i++) {
+            LogEntry entry = log.get(i);
+            if (entry.isBatch() && offsets.of(entry.lsn()) + entry.lastOffset() - entry.offset() >= from) {
+                batches.add(entry);
+            }
+        }
+        return batches;
     }
 }

@@ -3,8 +3,10 @@ package io.braid.simulation;
 import io.braid.simulation.scale.ScaleCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,6 +55,14 @@ public final class Main implements Callable<Integer> {
             description = "Plants a bug; 'list' names them.")
     private String bug;
 
+    @Option(
+            names = "--features",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "all",
+            description = "Runs only these features, or 'none'; 'list' prints their names (default: ${DEFAULT-VALUE}).")
+    private List<String> featureNames;
+
     @Option(names = "--trace", description = "Prints what happens; with one seed only.")
     private boolean trace;
 
@@ -75,6 +85,10 @@ public final class Main implements Callable<Integer> {
             }
             return 0;
         }
+        if (featureNames.contains("list")) {
+            Feature.all().forEach(each -> out.println(each.option()));
+            return 0;
+        }
         Bug planted = Arrays.stream(Bug.values())
                 .filter(each -> each.option().equals(bug))
                 .findFirst()
@@ -83,9 +97,24 @@ public final class Main implements Callable<Integer> {
         return seeds == null ? one(planted, out) : many(planted, out);
     }
 
+    private Set<Feature> features() {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (String name : featureNames) {
+            List<Feature> named = Feature.all().stream()
+                    .filter(each -> name.equals("all") || each.option().equals(name))
+                    .toList();
+            if (named.isEmpty() && !name.equals("none")) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "unknown feature '" + name + "'; use --features list to see the names");
+            }
+            features.addAll(named);
+        }
+        return features;
+    }
+
     private int one(Bug planted, PrintWriter out) {
         Simulation.Outcome outcome =
-                new Simulation(seed, steps, planted, trace ? line -> print(out, line) : null).run();
+                new Simulation(seed, steps, features(), planted, trace ? line -> print(out, line) : null).run();
         print(out, outcome.describe());
         if (outcome.violation() != null && trace) {
             outcome.violation().printStackTrace(out);
@@ -109,13 +138,14 @@ public final class Main implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "--seeds takes FROM-TO, not '" + seeds + "'", e);
         }
+        Set<Feature> features = features();
         Map<String, Long> tally = new TreeMap<>();
         AtomicLong events = new AtomicLong();
         AtomicLong simulatedMs = new AtomicLong();
         long started = System.nanoTime();
         List<Simulation.Outcome> broken = LongStream.rangeClosed(from, to)
                 .parallel()
-                .mapToObj(each -> new Simulation(each, steps, planted, null).run())
+                .mapToObj(each -> new Simulation(each, steps, features, planted, null).run())
                 .peek(outcome -> {
                     events.addAndGet(outcome.steps());
                     simulatedMs.addAndGet(outcome.simulatedMs());
@@ -125,6 +155,7 @@ public final class Main implements Callable<Integer> {
                 })
                 .filter(outcome -> outcome.violation() != null)
                 .collect(Collectors.toList());
+        broken.forEach(outcome -> tally.merge("VIOLATED: " + outcome.violation().invariant(), 1L, Long::sum));
         broken.stream().limit(SHOWN).forEach(outcome -> print(out, outcome.describe()));
         out.printf(
                 "%d seeds, %d broke a promise; %d events, %.1f hours simulated in %.1f s%n",

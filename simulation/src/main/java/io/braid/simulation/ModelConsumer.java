@@ -1,16 +1,9 @@
 package io.braid.simulation;
 
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.EndOfTransaction;
-import io.braid.simulation.ClientMessages.Aborted;
 import io.braid.simulation.ClientMessages.Fetch;
 import io.braid.simulation.ClientMessages.Fetched;
 import io.braid.simulation.ClientMessages.Route;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -20,16 +13,18 @@ import org.apache.kafka.common.protocol.Errors;
 final class ModelConsumer {
     private static final long IDLE_MS = 400;
     private static final long BACKOFF_MS = 100;
+    private static final int SEEK_PERCENT = 4;
+    private static final int MAX_SEEK = 12;
 
     private final SimCluster cluster;
     private final SimClient client;
-    private final int partition;
+    private final Partition partition;
     private final boolean committed;
     private long position;
-    /** The position was moved to a log start, which may be within a batch. */
+    /** The position was moved by a seek or to the log start offset, and may be within a batch. */
     private boolean skipped;
 
-    ModelConsumer(SimCluster cluster, SimClient client, int partition, boolean committed) {
+    ModelConsumer(SimCluster cluster, SimClient client, Partition partition, boolean committed) {
         this.cluster = cluster;
         this.client = client;
         this.partition = partition;
@@ -40,7 +35,7 @@ final class ModelConsumer {
         client.after(cluster.chance.between(1, IDLE_MS), this::fetch);
     }
 
-    int partition() {
+    Partition partition() {
         return partition;
     }
 
@@ -55,6 +50,10 @@ final class ModelConsumer {
     }
 
     private void fetch() {
+        if (!cluster.mended() && cluster.chance.percent(SEEK_PERCENT)) {
+            position = cluster.chance.between(Math.max(0, position - MAX_SEEK), position);
+            skipped = true;
+        }
         Route route = client.route(partition);
         if (route.leader() < 0) {
             client.refresh();
@@ -62,27 +61,21 @@ final class ModelConsumer {
             return;
         }
         client.fetch(
-                route.leader(), new Fetch(partition, route.leaderEpoch(), position, committed), this::onFetched, () -> {
+                route.leader(),
+                new Fetch(partition, route.leaderEpoch(), position, committed, client.fetchLimit()),
+                this::onFetched,
+                () -> {
                     client.refresh();
                     client.after(BACKOFF_MS, this::fetch);
                 });
     }
 
     private void check(Fetched answer) {
-        Queue<Aborted> aborted = new PriorityQueue<>(Comparator.comparing(Aborted::firstOffset));
-        aborted.addAll(answer.aborted());
-        Set<Long> leftOut = new HashSet<>();
+        AbortFilter filter = new AbortFilter(answer.aborted());
         for (LogEntry batch : answer.batches()) {
-            while (!aborted.isEmpty() && aborted.peek().firstOffset() <= batch.lastOffset()) {
-                leftOut.add(aborted.remove().producerId());
-            }
-            long producer = BatchHeader.producerId(batch.payload(), 0);
-            if (BatchHeader.isControl(batch.payload(), 0)) {
-                if (!EndOfTransaction.commits(batch.payload(), 0)) {
-                    leftOut.remove(producer);
-                }
-            } else if (BatchHeader.isTransactional(batch.payload(), 0)) {
-                cluster.oracle.transactions().onRead(partition, batch, !leftOut.contains(producer));
+            boolean passes = filter.passes(batch);
+            if (BatchHeader.isTransactional(batch.payload(), 0) && !BatchHeader.isControl(batch.payload(), 0)) {
+                cluster.oracle.transactions().onRead(partition, batch, passes);
             }
         }
     }
@@ -98,7 +91,7 @@ final class ModelConsumer {
         if (answer.error() == Errors.OFFSET_OUT_OF_RANGE
                 && !cluster.oracle.shardOf(partition).lost()) {
             throw Oracle.broken(
-                    "consumers see committed records only", "p%d: offset %d is out of range", partition, position);
+                    "consumers see committed records only", "%s: offset %d is out of range", partition, position);
         }
         if (answer.error() != Errors.NONE) {
             client.refresh();
@@ -114,7 +107,7 @@ final class ModelConsumer {
             if (!fits && !cluster.oracle.shardOf(partition).lost()) {
                 throw Oracle.broken(
                         "consumers see committed records only",
-                        "p%d: %s was read where offset %d is next",
+                        "%s: %s was read where offset %d is next",
                         partition,
                         batch,
                         position);

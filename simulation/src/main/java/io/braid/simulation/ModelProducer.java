@@ -30,14 +30,14 @@ final class ModelProducer {
     private final SimCluster cluster;
     private final SimClient client;
     private final long producerId;
-    private final int partition;
+    private final Partition partition;
     private final int maxInFlight;
     private final long paceMs;
     private final Deque<Batch> unacknowledged = new ArrayDeque<>();
     private int nextSequence;
     private int acknowledged;
 
-    ModelProducer(SimCluster cluster, SimClient client, long producerId, int partition) {
+    ModelProducer(SimCluster cluster, SimClient client, long producerId, Partition partition) {
         this.cluster = cluster;
         this.client = client;
         this.producerId = producerId;
@@ -50,7 +50,7 @@ final class ModelProducer {
         client.after(cluster.chance.between(1, paceMs), this::next);
     }
 
-    int partition() {
+    Partition partition() {
         return partition;
     }
 
@@ -68,7 +68,7 @@ final class ModelProducer {
         if (unacknowledged.size() < allowed && cluster.writing()) {
             int records = (int) cluster.chance.between(1, 3);
             Batch batch =
-                    new Batch(nextSequence, SimBatches.make(producerId, nextSequence, records, client.clock.nowMs()));
+                    new Batch(nextSequence, SimBatches.make(producerId, nextSequence, records, client.clock.wallMs()));
             nextSequence += records;
             unacknowledged.add(batch);
             send(batch);
@@ -88,7 +88,7 @@ final class ModelProducer {
         }
         client.produce(
                 route.leader(),
-                new Produce(partition, route.leaderEpoch(), batch.bytes, true, Optional.empty()),
+                new Produce(partition, batch.bytes, Optional.empty()),
                 answer -> {
                     client.learn(partition, answer.hint());
                     if (answer.error() == Errors.NONE) {
@@ -105,7 +105,7 @@ final class ModelProducer {
             case INVALID_PRODUCER_EPOCH, CORRUPT_MESSAGE, UNKNOWN_SERVER_ERROR ->
                 throw Oracle.broken(
                         "each record is written once, in order",
-                        "producer %d of p%d is told %s for sequence %d",
+                        "producer %d of %s is told %s for sequence %d",
                         producerId,
                         partition,
                         error,
@@ -133,7 +133,7 @@ final class ModelProducer {
 
     @Override
     public String toString() {
-        return "producer " + producerId + " of p" + partition + " with "
+        return "producer " + producerId + " of " + partition + " with "
                 + (idle() ? "nothing" : "sequence " + unacknowledged.peek().sequence) + " unacknowledged";
     }
 }

@@ -1,19 +1,22 @@
 package io.braid.simulation;
 
+import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
 import io.braid.simulation.ClientMessages.Produce;
 import io.braid.simulation.ClientMessages.Route;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -31,7 +34,7 @@ final class ModelTransactions {
     private final TransactionalId id;
     private final int timeoutMs;
     private final long paceMs;
-    private final Map<Integer, Integer> nextSequence = new HashMap<>();
+    private final Map<Partition, Integer> nextSequence = new HashMap<>();
 
     private Producer producer;
     /** Null between two transactions. */
@@ -42,14 +45,16 @@ final class ModelTransactions {
     /** One transaction. */
     private static final class Attempt {
         private final int number;
-        /** Partitions that have not acknowledged all that is for them. */
+        private final boolean withOffsets;
+        /** Partitions and offset commits that are not completely acknowledged. */
         private int open;
 
         private boolean over;
 
-        Attempt(int number, int open) {
+        Attempt(int number, int partitions, boolean withOffsets) {
             this.number = number;
-            this.open = open;
+            this.withOffsets = withOffsets;
+            this.open = partitions + (withOffsets ? 1 : 0);
         }
     }
 
@@ -58,7 +63,7 @@ final class ModelTransactions {
         this.client = client;
         this.id = id;
         this.timeoutMs = (int) cluster.chance.between(800, 6_000);
-        this.paceMs = cluster.chance.between(20, 800);
+        this.paceMs = cluster.chance.between(20, 400);
     }
 
     void start() {
@@ -93,27 +98,32 @@ final class ModelTransactions {
         if (cluster.chance.percent(DOUBLED_PERCENT)) {
             id.start();
         }
-        List<Integer> partitions = IntStream.range(0, cluster.settings.partitions())
-                .filter(partition -> cluster.chance.percent(60))
-                .boxed()
-                .toList();
-        if (partitions.isEmpty()) {
-            partitions = List.of(cluster.chance.below(cluster.settings.partitions()));
+        List<Partition> writable = cluster.writable(client);
+        if (writable.isEmpty()) {
+            client.refresh();
+            client.after(BACKOFF_MS, this::begin);
+            return;
         }
-        Attempt now = new Attempt(cluster.oracle.transactions().begin(id.name()), partitions.size());
+        List<Partition> some = writable.stream()
+                .filter(partition -> cluster.chance.percent(30))
+                .toList();
+        List<Partition> partitions = some.isEmpty() ? List.of(cluster.chance.pick(writable)) : some;
+        boolean withOffsets = cluster.settings.has(Feature.OFFSETS) && cluster.chance.percent(80);
+        Attempt now = new Attempt(cluster.oracle.transactions().begin(id.name()), partitions.size(), withOffsets);
         attempt = now;
         client.after(cluster.chance.between(300, 5_000), () -> fail(now));
         if (id.epochs()) {
             write(now, partitions);
         } else {
-            List<Integer> announced = partitions;
+            List<Participant> announced = participants(partitions, withOffsets);
             Producer as = producer;
             client.<Errors>coordinate(
+                    SimCluster.COORDINATORS,
                     id.name(),
                     (broker, answer) -> broker.announce(id.name(), as, announced, answer),
                     error -> {
                         if (error == Errors.NONE) {
-                            write(now, announced);
+                            write(now, partitions);
                         } else {
                             fail(now);
                         }
@@ -122,31 +132,70 @@ final class ModelTransactions {
         }
     }
 
-    private void write(Attempt now, List<Integer> partitions) {
-        partitions.forEach(partition -> write(now, partition, (int) cluster.chance.between(1, 2)));
+    private List<Participant> participants(List<Partition> partitions, boolean withOffsets) {
+        Set<Participant> all = new LinkedHashSet<>();
+        for (Partition partition : partitions) {
+            all.add(Participant.shard(
+                    client.image().topic(partition.topicId()).orElseThrow().shardOf(partition.index())));
+        }
+        if (withOffsets) {
+            all.add(Participant.offsets(CoordinatorTopic.partitionOf(
+                    id.name(), client.image().topic(OffsetWorkload.TOPIC).orElseThrow())));
+        }
+        return List.copyOf(all);
     }
 
-    private void write(Attempt now, int partition, int batches) {
+    private void write(Attempt now, List<Partition> partitions) {
+        partitions.forEach(partition -> write(now, partition, (int) cluster.chance.between(1, 2)));
+        if (now.withOffsets) {
+            commitOffset(now);
+        }
+    }
+
+    private void commitOffset(Attempt now) {
+        if (now.over) {
+            return;
+        }
+        cluster.workload(OffsetWorkload.class).orElseThrow().commit(client, id, producer, now.number, error -> {
+            if (error == Errors.NONE) {
+                onPartDone(now);
+            } else if (isFinal(error)) {
+                fail(now);
+            } else {
+                client.refresh();
+                client.after(BACKOFF_MS, () -> commitOffset(now));
+            }
+        });
+    }
+
+    private void onPartDone(Attempt now) {
+        if (!now.over && --now.open == 0) {
+            end(now, cluster.chance.percent(COMMIT_PERCENT));
+        }
+    }
+
+    private void write(Attempt now, Partition partition, int batches) {
         if (now.over) {
             return;
         }
         if (batches == 0) {
-            now.open--;
-            if (now.open == 0) {
-                end(now, cluster.chance.percent(COMMIT_PERCENT));
-            }
+            onPartDone(now);
             return;
         }
         int records = (int) cluster.chance.between(1, 3);
         int sequence = nextSequence.getOrDefault(partition, 0);
         nextSequence.put(partition, sequence + records);
         ByteBuffer batch =
-                SimBatches.make(producer.id(), producer.epoch(), sequence, records, client.clock.nowMs(), now.number);
+                SimBatches.make(producer.id(), producer.epoch(), sequence, records, client.clock.wallMs(), now.number);
         send(now, partition, sequence, batch, () -> write(now, partition, batches - 1));
     }
 
-    private void send(Attempt now, int partition, int sequence, ByteBuffer batch, Runnable then) {
+    private void send(Attempt now, Partition partition, int sequence, ByteBuffer batch, Runnable then) {
         if (now.over) {
+            return;
+        }
+        if (client.image().topic(partition.topicId()).isEmpty()) {
+            fail(now); // the topic was deleted
             return;
         }
         Route route = client.route(partition);
@@ -164,7 +213,7 @@ final class ModelTransactions {
         TransactionalWriter writer = new TransactionalWriter(id.name(), producerId, producer.epoch(), !id.epochs());
         client.produce(
                 route.leader(),
-                new Produce(partition, route.leaderEpoch(), batch, true, Optional.of(writer)),
+                new Produce(partition, batch, Optional.of(writer)),
                 answer -> {
                     client.learn(partition, answer.hint());
                     if (answer.error() == Errors.NONE) {
@@ -213,7 +262,8 @@ final class ModelTransactions {
                 coordinator -> coordinator.end(id.name(), as, commit, id.epochs()),
                 next -> {
                     cluster.oracle.transactions().onEnded(now.number, commit);
-                    if (id.epochs() || now.open == 0) {
+                    // With the older protocol, only a new epoch keeps a delayed request out of the next transaction.
+                    if (id.epochs() || (now.open == 0 && !now.withOffsets)) {
                         goOn(next);
                     } else {
                         init(Optional.of(next));
@@ -241,6 +291,7 @@ final class ModelTransactions {
         Runnable again = () -> client.after(
                 cluster.chance.between(BACKOFF_MS / 2, BACKOFF_MS * 2), () -> ask(question, onAnswer, onError));
         client.<ClientMessages.Coordinated<A>>coordinate(
+                SimCluster.COORDINATORS,
                 id.name(),
                 (broker, answer) -> broker.coordinate(question, answer),
                 answer -> {

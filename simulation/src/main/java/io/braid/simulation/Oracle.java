@@ -1,10 +1,12 @@
 package io.braid.simulation;
 
+import io.braid.controller.Command;
 import io.braid.controller.MetadataState;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import io.braid.log.config.FlushMode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 
 /** Sees everything at once, as nobody in the cluster can, and stops the run when a promise is broken. */
 final class Oracle {
@@ -26,6 +29,9 @@ final class Oracle {
     private final Map<Long, Integer> announced = new HashMap<>();
 
     private final Map<Integer, ShardOracle> shards = new TreeMap<>();
+    /** Every topic that was ever created, by id. */
+    private final Map<Uuid, TopicImage> topics = new HashMap<>();
+
     private final TransactionOracle transactions;
 
     Oracle(SimCluster cluster) {
@@ -70,7 +76,11 @@ final class Oracle {
             for (MetadataRecord record : applied.records()) {
                 if (record instanceof MetadataRecord.ShardChanged changed) {
                     shard(changed.shard().id()).checkInSync(image);
+                } else if (record instanceof MetadataRecord.TopicCreated created) {
+                    topics.put(created.topic().id(), created.topic());
                 }
+                Command command = cluster.quorum.entry(index).command();
+                cluster.workloads().forEach(workload -> workload.onMetadata(command, record));
             }
             cluster.timeline.mix(image.version());
             if (cluster.trace.on()) {
@@ -201,16 +211,26 @@ final class Oracle {
         onHint(broker, shard);
     }
 
-    void onAcknowledged(int partition, long producer, int sequence, long offset) {
+    void onAcknowledged(Partition partition, long producer, int sequence, long offset) {
         cluster.timeline.mix(offset);
         shardOf(partition).onAcknowledged(partition, producer, sequence, offset);
+        cluster.workloads().forEach(workload -> workload.onAcknowledged(partition, offset));
     }
 
-    void onRead(int partition, LogEntry batch) {
+    void onRead(Partition partition, LogEntry batch) {
         shardOf(partition).onRead(batch);
     }
 
-    ShardOracle shardOf(int partition) {
-        return shard(newestImage().topic(SimCluster.TOPIC).orElseThrow().shardOf(partition));
+    ShardOracle shardOf(Partition partition) {
+        return shard(topic(partition.topicId()).shardOf(partition.index()));
+    }
+
+    /** Returns a topic as it was created, even if it was deleted since. */
+    TopicImage topic(Uuid id) {
+        return topics.get(id);
+    }
+
+    boolean deleted(Uuid topicId) {
+        return newestImage().topic(topicId).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package io.braid.simulation;
 
 import io.braid.log.config.FlushMode;
 import io.braid.quorum.LivenessConfig;
+import java.util.Set;
 
 /**
  * The cluster of a run, drawn from its seed.
@@ -17,7 +18,7 @@ import io.braid.quorum.LivenessConfig;
  * @param clients each produces to some partitions and consumes others
  * @param deletes whether records are deleted
  * @param rewrites whether logs are rewritten below what is committed, so that who comes back late copies a snapshot
- * @param transactions whether there are transactions
+ * @param features that run in addition to plain producers and consumers
  * @param upgradeMs the cluster begins with the release before, and rises to this one's formats so long after a controller leads; 0 begins with them
  */
 record Settings(
@@ -32,9 +33,10 @@ record Settings(
         int clients,
         boolean rewrites,
         boolean deletes,
-        boolean transactions,
+        Set<Feature> features,
         long upgradeMs) {
-    static Settings draw(Chance chance, boolean transactions, long upgradeMs) {
+
+    static Settings draw(Chance chance, Set<Feature> features, long upgradeMs) {
         int brokers = chance.percent(50) ? 3 : 4;
         return new Settings(
                 3,
@@ -48,8 +50,12 @@ record Settings(
                 2,
                 chance.percent(40),
                 chance.percent(50),
-                transactions,
+                features,
                 upgradeMs);
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
     }
 
     LivenessConfig liveness() {

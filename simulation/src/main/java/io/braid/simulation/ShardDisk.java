@@ -29,6 +29,11 @@ final class ShardDisk {
     private long startLsn;
 
     private boolean damaged;
+    private CompactedBatches compacted = new CompactedBatches();
+
+    CompactedBatches compacted() {
+        return compacted;
+    }
 
     List<LogEntry> written() {
         return written;
@@ -133,6 +138,7 @@ final class ShardDisk {
         checkpoints.addAll(other.checkpoints);
         forced = written.size();
         startLsn = other.startLsn;
+        compacted = other.compacted;
         damaged = false;
     }
 }

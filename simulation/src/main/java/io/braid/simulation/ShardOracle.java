@@ -5,9 +5,11 @@ import io.braid.image.ShardImage;
 import io.braid.log.entry.EntryType;
 import io.braid.protocol.records.BatchHeader;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** What was promised of one shard: its committed entries, and who led it when. */
 final class ShardOracle {
@@ -17,7 +19,7 @@ final class ShardOracle {
     private boolean lost;
     private final List<LogEntry> committed = new ArrayList<>();
     private final Map<Integer, Long> leaderOfEpoch = new HashMap<>();
-    private final Map<Integer, PartitionOracle> partitions = new HashMap<>();
+    private final Map<Partition, PartitionOracle> partitions = new HashMap<>();
 
     private record ProducerEpoch(long producerId, short epoch) {}
 
@@ -25,7 +27,9 @@ final class ShardOracle {
     private static final class PartitionOracle {
         long nextOffset;
         long logStart;
-        final Map<Long, LogEntry> byOffset = new HashMap<>();
+        long deleteRequestedBelow;
+        long expiredBelow;
+        final TreeMap<Long, LogEntry> byOffset = new TreeMap<>();
         final Map<ProducerEpoch, Integer> nextSequence = new HashMap<>();
         /** What a leader said last, by process and epoch. */
         final Map<Long, Long> highWatermarks = new HashMap<>();
@@ -65,9 +69,39 @@ final class ShardOracle {
         return committed;
     }
 
-    long nextOffset(int partition) {
-        PartitionOracle of = partitions.get(partition);
-        return of == null ? 0 : of.nextOffset;
+    private PartitionOracle of(Partition partition) {
+        return partitions.computeIfAbsent(partition, any -> new PartitionOracle());
+    }
+
+    long nextOffset(Partition partition) {
+        return of(partition).nextOffset;
+    }
+
+    /** Returns the committed log start offset. */
+    long logStart(Partition partition) {
+        return of(partition).logStart;
+    }
+
+    /** Returns the committed batches of a partition that start at or after {@code from} and before {@code to}. */
+    Collection<LogEntry> batches(Partition partition, long from, long to) {
+        return of(partition).byOffset.subMap(from, Math.max(from, to)).values();
+    }
+
+    void onDeleteRequested(Partition partition, long below) {
+        of(partition).deleteRequestedBelow = Math.max(deleteRequestedBelow(partition), below);
+    }
+
+    void onExpired(Partition partition, long below) {
+        of(partition).expiredBelow = Math.max(of(partition).expiredBelow, below);
+    }
+
+    long deleteRequestedBelow(Partition partition) {
+        return of(partition).deleteRequestedBelow;
+    }
+
+    /** Returns the offset below which DeleteRecords or retention may remove records. */
+    long deletableBelow(Partition partition) {
+        return Math.max(deleteRequestedBelow(partition), of(partition).expiredBelow);
     }
 
     /** A process began to lead. */
@@ -146,14 +180,15 @@ final class ShardOracle {
     private void commit(SimBroker broker, LogEntry entry) {
         committed.add(entry);
         cluster.trace.log("shard %d: broker %d commits %s", shardId, broker.id(), entry);
+        cluster.workloads().forEach(workload -> workload.onCommitted(shardId, entry));
         if (entry.type() == EntryType.LOG_START) {
-            PartitionOracle of = partitions.computeIfAbsent(entry.partition(), p -> new PartitionOracle());
+            PartitionOracle of = of(entry.topicPartition());
             of.logStart = Math.max(of.logStart, entry.offset());
         }
         if (!entry.isBatch()) {
             return;
         }
-        PartitionOracle of = partitions.computeIfAbsent(entry.partition(), p -> new PartitionOracle());
+        PartitionOracle of = of(entry.topicPartition());
         if (entry.offset() != of.nextOffset) {
             throw Oracle.broken(
                     "no offset is given out twice",
@@ -213,7 +248,7 @@ final class ShardOracle {
     }
 
     /** A producer was told that its batch is safe. */
-    void onAcknowledged(int partition, long producer, int sequence, long offset) {
+    void onAcknowledged(Partition partition, long producer, int sequence, long offset) {
         if (lost) {
             return;
         }
@@ -224,7 +259,7 @@ final class ShardOracle {
                 || BatchHeader.baseSequence(entry.payload(), 0) != sequence) {
             throw Oracle.broken(
                     "acknowledged writes are safe",
-                    "shard %d p%d: producer %d was told that sequence %d is at offset %d, where there is %s",
+                    "shard %d %s: producer %d was told that sequence %d is at offset %d, where there is %s",
                     shardId,
                     partition,
                     producer,
@@ -235,12 +270,12 @@ final class ShardOracle {
     }
 
     /** A leader tells a consumer from where on there are records. */
-    void onLogStart(SimBroker broker, int partition, long logStart) {
+    void onLogStart(SimBroker broker, Partition partition, long logStart) {
         PartitionOracle of = partitions.get(partition);
         if (!lost && logStart > (of == null ? 0 : of.logStart)) {
             throw Oracle.broken(
                     "records are deleted by what is committed",
-                    "shard %d p%d: leader %d says %d, committed is %d",
+                    "shard %d %s: leader %d says %d, committed is %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -250,16 +285,16 @@ final class ShardOracle {
     }
 
     /** A leader tells a consumer how far it may read. */
-    void onHighWatermark(SimBroker broker, int epoch, int partition, long highWatermark) {
+    void onHighWatermark(SimBroker broker, int epoch, Partition partition, long highWatermark) {
         if (lost) {
             return;
         }
-        PartitionOracle of = partitions.computeIfAbsent(partition, p -> new PartitionOracle());
+        PartitionOracle of = of(partition);
         Long before = of.highWatermarks.put(broker.instance() << 32 | epoch, highWatermark);
         if (before != null && highWatermark < before) {
             throw Oracle.broken(
                     "high watermarks never go back",
-                    "shard %d p%d: leader %d in epoch %d says %d after %d",
+                    "shard %d %s: leader %d in epoch %d says %d after %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -270,7 +305,7 @@ final class ShardOracle {
         if (highWatermark > of.nextOffset) {
             throw Oracle.broken(
                     "consumers see committed records only",
-                    "shard %d p%d: leader %d says %d, committed is up to %d",
+                    "shard %d %s: leader %d says %d, committed is up to %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -280,13 +315,13 @@ final class ShardOracle {
     }
 
     /** A leader tells a consumer how far it may read of committed transactions. */
-    void onLastStableOffset(SimBroker broker, int epoch, int partition, long offset) {
-        PartitionOracle of = partitions.computeIfAbsent(partition, p -> new PartitionOracle());
+    void onLastStableOffset(SimBroker broker, int epoch, Partition partition, long offset) {
+        PartitionOracle of = of(partition);
         Long before = of.lastStableOffsets.put(broker.instance() << 32 | epoch, offset);
         if (!lost && before != null && offset < before) {
             throw Oracle.broken(
                     "last stable offsets never go back",
-                    "shard %d p%d: leader %d in epoch %d says %d after %d",
+                    "shard %d %s: leader %d in epoch %d says %d after %d",
                     shardId,
                     partition,
                     broker.id(),

@@ -3,18 +3,21 @@ package io.braid.simulation;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
-/** Record batches as a producer makes them: headers of format v2 that mean something, records that are never parsed. */
+/** Builds valid record batches. Every record has the same size: a one-byte key and an int value. */
 final class SimBatches {
-    private static final int RECORD_BYTES = 4;
+    private static final int KEYS = 5;
+    private static final int RECORD_BYTES = 12;
+    private static final int KEY_AT = 5;
+    private static final int VALUE_AT = 7;
 
     private SimBatches() {}
 
-    /** A batch of {@code count} records. */
+    /** Builds a batch whose values are the sequences of its records. */
     static ByteBuffer make(long producerId, int firstSequence, int count, long timestampMs) {
         return make(producerId, (short) 0, firstSequence, count, timestampMs, (short) 0, firstSequence);
     }
 
-    /** A batch of a transaction, of which each record holds the number. */
+    /** Builds a transactional batch whose values are the number of the transaction. */
     static ByteBuffer make(
             long producerId, short epoch, int firstSequence, int count, long timestampMs, int transaction) {
         return make(
@@ -27,9 +30,21 @@ final class SimBatches {
                 transaction);
     }
 
-    /** What the first record holds. */
+    /** Builds a producer's first batch, with one record. */
+    static ByteBuffer single(long producerId, long timestampMs, int value) {
+        return make(producerId, (short) 0, 0, 1, timestampMs, (short) 0, value);
+    }
+
     static int firstValue(ByteBuffer batch) {
-        return batch.getInt(BatchHeader.SIZE);
+        return value(batch, 0);
+    }
+
+    static int value(ByteBuffer batch, int record) {
+        return batch.getInt(BatchHeader.SIZE + record * RECORD_BYTES + VALUE_AT);
+    }
+
+    static byte key(ByteBuffer batch, int record) {
+        return batch.get(BatchHeader.SIZE + record * RECORD_BYTES + KEY_AT);
     }
 
     private static ByteBuffer make(
@@ -50,7 +65,12 @@ final class SimBatches {
         batch.putInt(firstSequence);
         batch.putInt(count);
         for (int i = 0; i < count; i++) {
-            batch.putInt(attributes == 0 ? value + i : value);
+            // Length, attributes, timestamp delta, offset delta and key length; all but the attributes are zigzag
+            // varints.
+            batch.put(new byte[] {2 * (RECORD_BYTES - 1), 0, 0, (byte) (2 * i), 2});
+            batch.put((byte) ((producerId + value + i) % KEYS));
+            batch.put((byte) (2 * Integer.BYTES)).putInt(attributes == 0 ? value + i : value);
+            batch.put((byte) 0); // no headers
         }
         batch.flip();
         batch.putInt(BatchHeader.CRC_COVERED_FROM - Integer.BYTES, BatchHeader.computeCrc(batch, 0, size));

@@ -11,18 +11,18 @@ import io.braid.image.TopicImage;
 import io.braid.simulation.ClientMessages.Coordinated;
 import io.braid.simulation.ClientMessages.Fetch;
 import io.braid.simulation.ClientMessages.Fetched;
-import io.braid.simulation.ClientMessages.Metadata;
 import io.braid.simulation.ClientMessages.Produce;
 import io.braid.simulation.ClientMessages.Produced;
 import io.braid.simulation.ClientMessages.Route;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,6 +33,7 @@ final class SimBroker extends SimProcess {
     private static final long LONG_RECOVERY_MS = 1_500;
     private static final long LEAVE_MS = 1_500;
     private static final long TICK_MS = 100;
+    private static final long SLOW_READ_MS = 400;
 
     private final SimCluster cluster;
     private final SimMachine host;
@@ -45,6 +46,8 @@ final class SimBroker extends SimProcess {
     private final Deque<Runnable> messages = new ArrayDeque<>();
 
     private ClusterImage imageBefore = ClusterImage.EMPTY;
+    private ClusterImage followed = ClusterImage.EMPTY;
+
     private boolean ready;
 
     SimBroker(SimCluster cluster, SimMachine host) {
@@ -99,6 +102,11 @@ final class SimBroker extends SimProcess {
         }
     }
 
+    /** Runs a task on a background thread: usually soon, sometimes after a slow disk read. */
+    void inBackground(Runnable task) {
+        after(cluster.chance.between(0, cluster.chance.percent(25) ? SLOW_READ_MS : 2), task);
+    }
+
     private void runMessages() {
         while (!messages.isEmpty()) {
             messages.peek().run();
@@ -141,6 +149,10 @@ final class SimBroker extends SimProcess {
                 drop(assigned.id());
             }
         }
+        for (TopicImage deleted : image.changesSince(followed).topicsDeleted()) {
+            shards.values().forEach(shard -> shard.deletions().deleteTopic(deleted.id(), clock.wallMs()));
+        }
+        followed = image;
         transactions.apply(image);
     }
 
@@ -167,28 +179,17 @@ final class SimBroker extends SimProcess {
 
     // ---- requests
 
-    void metadata(Consumer<Metadata> answer) {
+    void metadata(Consumer<ClusterImage> answer) {
         ClusterImage image = cluster.bugs.is(Bug.METADATA_BEHIND_EPOCH) ? imageBefore : session.image();
-        Optional<TopicImage> topic = image.topic(SimCluster.TOPIC);
-        List<Route> routes = new ArrayList<>();
-        for (int i = 0; topic.isPresent() && i < topic.get().partitionCount(); i++) {
-            ShardImage shard = image.shardOf(topic.get(), i);
-            routes.add(new Route(shard.leader(), shard.leaderEpoch()));
-            cluster.oracle.onMetadata(this, shard);
-        }
-        List<Route> coordinators = new ArrayList<>();
-        image.topic(SimCluster.COORDINATORS).ifPresent(found -> {
-            for (int i = 0; i < found.partitionCount(); i++) {
-                ShardImage shard = image.shardOf(found, i);
-                coordinators.add(new Route(shard.leader(), shard.leaderEpoch()));
-            }
-        });
-        answer.accept(new Metadata(image.version(), routes, coordinators));
+        image.shards().forEach(shard -> cluster.oracle.onMetadata(this, shard));
+        answer.accept(image);
     }
 
     void produce(Produce request, Consumer<Produced> answer) {
         Optional<SimShard> shard = shardOf(request.partition());
-        if (shard.isEmpty()) {
+        if (session.image().topic(request.partition().topicId()).isEmpty()) {
+            answer.accept(new Produced(Errors.UNKNOWN_TOPIC_ID, -1, Route.UNKNOWN));
+        } else if (shard.isEmpty()) {
             answer.accept(new Produced(Errors.NOT_LEADER_OR_FOLLOWER, -1, Route.UNKNOWN));
         } else {
             shard.get().produce(request, answer);
@@ -208,28 +209,28 @@ final class SimBroker extends SimProcess {
     <A> void coordinate(
             Function<TransactionCoordinator, CompletableFuture<A>> question, Consumer<Coordinated<A>> answer) {
         var unused = question.apply(transactions.coordinator()).whenComplete((value, thrown) -> {
-            answer.accept(new Coordinated<>(thrown == null ? Errors.NONE : Errors.forException(thrown), value));
+            answer.accept(new Coordinated<>(thrown == null ? Errors.NONE : errorOf(thrown), value));
         });
     }
 
-    /** AddPartitionsToTxn: turns partitions into shards, as its handler does. */
-    void announce(
-            String id, TransactionCoordinator.Producer producer, List<Integer> partitions, Consumer<Errors> answer) {
-        Optional<TopicImage> topic = session.image().topic(SimCluster.TOPIC);
-        if (topic.isEmpty()) {
-            answer.accept(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-            return;
-        }
-        List<Participant> shardsOf = partitions.stream()
-                .map(partition -> Participant.shard(topic.get().shardOf(partition)))
-                .distinct()
-                .toList();
-        var unused =
-                transactions.coordinator().add(id, producer, shardsOf, false).thenAccept(answer);
+    static Errors errorOf(Throwable thrown) {
+        return Errors.forException(thrown instanceof CompletionException ? thrown.getCause() : thrown);
     }
 
-    private Optional<SimShard> shardOf(int partition) {
-        return session.image().topic(SimCluster.TOPIC).map(topic -> shards.get(topic.shardOf(partition)));
+    /** Serves AddPartitionsToTxn and AddOffsetsToTxn. */
+    void announce(
+            String id,
+            TransactionCoordinator.Producer producer,
+            List<Participant> participants,
+            Consumer<Errors> answer) {
+        var unused = transactions
+                .coordinator()
+                .add(id, producer, participants, false)
+                .thenAccept(answer);
+    }
+
+    private Optional<SimShard> shardOf(Partition partition) {
+        return session.image().topic(partition.topicId()).map(topic -> shards.get(topic.shardOf(partition.index())));
     }
 
     /** Another broker follows a shard. */
@@ -269,6 +270,10 @@ final class SimBroker extends SimProcess {
         }
     }
 
+    Collection<SimShard> shards() {
+        return shards.values();
+    }
+
     /** The shard on this broker; null when it has none. */
     SimShard shard(int shardId) {
         return shards.get(shardId);
@@ -278,6 +283,7 @@ final class SimBroker extends SimProcess {
         after(TICK_MS, this::tick);
         shards.values().forEach(SimShard::tick);
         transactions.tick();
+        cluster.workloads().forEach(workload -> workload.tick(this));
     }
 
     /** Leaves in order, and stops. */

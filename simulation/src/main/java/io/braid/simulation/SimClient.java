@@ -1,16 +1,18 @@
 package io.braid.simulation;
 
+import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.image.ClusterImage;
 import io.braid.simulation.ClientMessages.Fetch;
 import io.braid.simulation.ClientMessages.Fetched;
-import io.braid.simulation.ClientMessages.Metadata;
 import io.braid.simulation.ClientMessages.Produce;
 import io.braid.simulation.ClientMessages.Produced;
 import io.braid.simulation.ClientMessages.Route;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * A client on a machine of its own: a cache of who leads what, that is as old as it is, and above it producers and
@@ -19,43 +21,52 @@ import org.apache.kafka.common.utils.Utils;
 final class SimClient extends SimProcess {
     private static final long REQUEST_MS = 2_500;
     private static final long REFRESH_MS = 60;
-    /** Beyond those that the controllers give out. */
-    private static final long FIRST_PRODUCER_ID = 1_000_000_000_000L;
+    private static final int MAX_BATCHES = 16;
 
     private final SimCluster cluster;
     private final List<Integer> bootstrap;
-    private final Route[] routes;
+    private final int number;
+    /** By shard id. */
+    private final Map<Integer, Route> routes = new HashMap<>();
+
     private final List<ModelProducer> producers = new ArrayList<>();
     private final List<ModelConsumer> consumers = new ArrayList<>();
-    private final List<TransactionalId> transactionalIds = new ArrayList<>();
-    private List<Route> coordinators = List.of();
+    private ClusterImage image = ClusterImage.EMPTY;
     private boolean refreshing;
 
     SimClient(SimCluster cluster, int machine, int number) {
         super(machine, cluster.timeline, cluster.clock(machine), cluster.trace);
         this.cluster = cluster;
         this.bootstrap = cluster.brokerIds();
-        int partitions = cluster.settings.partitions();
-        this.routes = new Route[partitions];
-        for (int partition = 0; partition < partitions; partition++) {
-            routes[partition] = Route.UNKNOWN;
-            if (partition % 2 == number % 2 || cluster.chance.percent(50)) {
-                long producerId = FIRST_PRODUCER_ID + 1_000L * number + partition;
-                producers.add(new ModelProducer(cluster, this, producerId, partition));
+        this.number = number;
+        for (int index = 0; index < cluster.settings.partitions(); index++) {
+            Partition partition = cluster.partition(index);
+            if (index % 2 == number % 2 || cluster.chance.percent(50)) {
+                producers.add(new ModelProducer(cluster, this, cluster.nextProducerId(), partition));
             }
-            if (partition % 2 != number % 2) {
-                consumers.add(new ModelConsumer(cluster, this, partition, cluster.settings.transactions()));
+            if (index % 2 != number % 2) {
+                consumers.add(new ModelConsumer(cluster, this, partition, cluster.settings.has(Feature.TRANSACTIONS)));
             }
         }
-        if (cluster.settings.transactions()) {
-            transactionalIds.add(new TransactionalId(cluster, this, "id-" + number));
-        }
+    }
+
+    int number() {
+        return number;
     }
 
     void start() {
         producers.forEach(ModelProducer::start);
         consumers.forEach(ModelConsumer::start);
-        transactionalIds.forEach(TransactionalId::start);
+    }
+
+    /** Runs an action at random intervals, whenever producers are writing and this client knows the main topic. */
+    void repeat(long minMs, long maxMs, Runnable action) {
+        after(cluster.chance.between(minMs, maxMs), () -> {
+            if (cluster.writing() && image.topic(SimCluster.TOPIC).isPresent()) {
+                action.run();
+            }
+            repeat(minMs, maxMs, action);
+        });
     }
 
     List<ModelProducer> producers() {
@@ -66,20 +77,38 @@ final class SimClient extends SimProcess {
         return consumers;
     }
 
-    List<TransactionalId> transactionalIds() {
-        return transactionalIds;
+    /** Returns the newest metadata that a broker has sent to this client. */
+    ClusterImage image() {
+        return image;
     }
 
-    Route route(int partition) {
-        return routes[partition];
+    Route route(Partition partition) {
+        return image.topic(partition.topicId())
+                .map(topic -> routes.get(topic.shardOf(partition.index())))
+                .orElse(Route.UNKNOWN);
     }
 
-    /** Something in an answer, or a metadata answer, names a leader. */
-    void learn(int partition, Route route) {
-        if (route.leaderEpoch() > routes[partition].leaderEpoch()
-                || (route.leaderEpoch() == routes[partition].leaderEpoch() && route.leader() >= 0)) {
-            routes[partition] = route;
+    /** Applies the leader hint of a response. */
+    void learn(Partition partition, Route route) {
+        image.topic(partition.topicId()).ifPresent(topic -> learn(topic.shardOf(partition.index()), route));
+    }
+
+    /** Applies a metadata response. */
+    void learn(ClusterImage metadata) {
+        metadata.shards().forEach(shard -> learn(shard.id(), new Route(shard.leader(), shard.leaderEpoch())));
+        if (metadata.version() > image.version()) {
+            image = metadata;
         }
+    }
+
+    private void learn(int shardId, Route route) {
+        routes.merge(
+                shardId,
+                route,
+                (known, told) -> told.leaderEpoch() > known.leaderEpoch()
+                                || (told.leaderEpoch() == known.leaderEpoch() && told.leader() >= 0)
+                        ? told
+                        : known);
     }
 
     /** Asks any broker who leads what, unless it is asking. */
@@ -89,17 +118,14 @@ final class SimClient extends SimProcess {
         }
         refreshing = true;
         int to = cluster.chance.pick(bootstrap);
-        cluster.network.<SimBroker, Metadata>call(
+        cluster.network.<SimBroker, ClusterImage>call(
                 this,
                 to,
                 () -> cluster.broker(to),
                 (broker, answer) -> broker.metadata(answer),
                 REQUEST_MS,
                 metadata -> {
-                    for (int i = 0; i < metadata.routes().size(); i++) {
-                        learn(i, metadata.routes().get(i));
-                    }
-                    coordinators = metadata.coordinators();
+                    learn(metadata);
                     after(REFRESH_MS, () -> refreshing = false);
                 },
                 () -> after(REFRESH_MS, () -> refreshing = false));
@@ -116,17 +142,17 @@ final class SimClient extends SimProcess {
                 onFailure);
     }
 
-    /** Asks the coordinator of a transactional id, as far as it is known who that is. */
+    /** Sends a request to the cached coordinator of a key in an internal topic. */
     <A> void coordinate(
-            String transactionalId,
+            String topicName,
+            String key,
             BiConsumer<SimBroker, Consumer<A>> question,
             Consumer<A> onAnswer,
             Runnable onFailure) {
-        int leader = coordinators.isEmpty()
-                ? -1
-                : coordinators
-                        .get(Utils.abs(transactionalId.hashCode()) % coordinators.size())
-                        .leader();
+        int leader = image.topic(topicName)
+                .map(topic -> route(new Partition(topic.id(), CoordinatorTopic.partitionOf(key, topic)))
+                        .leader())
+                .orElse(-1);
         if (leader < 0) {
             refresh();
             after(REFRESH_MS, onFailure);
@@ -134,6 +160,11 @@ final class SimClient extends SimProcess {
         }
         cluster.network.<SimBroker, A>call(
                 this, leader, () -> cluster.broker(leader), question, REQUEST_MS, onAnswer, onFailure);
+    }
+
+    /** Returns the most batches that the next fetch response may contain. */
+    int fetchLimit() {
+        return cluster.chance.percent(30) ? (int) cluster.chance.between(1, 3) : MAX_BATCHES;
     }
 
     void fetch(int leader, Fetch request, Consumer<Fetched> onAnswer, Runnable onFailure) {

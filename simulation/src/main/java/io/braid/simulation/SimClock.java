@@ -3,10 +3,12 @@ package io.braid.simulation;
 /** A machine's clock: it began somewhere, and runs a little fast or slow. */
 final class SimClock {
     private static final long MAX_SKEW_US = 500_000;
+    private static final long WALL_START_MS = 1_700_000_000_000L;
 
     private final Timeline timeline;
     private final long offsetUs;
     private final double rate;
+    private long wallErrorMs;
 
     /** @param rate its microseconds in one true microsecond */
     SimClock(Timeline timeline, long offsetUs, double rate) {
@@ -23,9 +25,14 @@ final class SimClock {
         return nowNs() / 1_000_000;
     }
 
-    /** Time since 1970 or so: other than {@link #nowMs}, which began somewhere, the same on all machines but for half a second. */
+    /** Returns the wall-clock time. Machines differ by up to half a second plus their {@link #wallError}. */
     long wallMs() {
-        return (timeline.nowUs() + offsetUs % MAX_SKEW_US) / 1000;
+        return WALL_START_MS + wallErrorMs + (timeline.nowUs() + offsetUs % MAX_SKEW_US) / 1000;
+    }
+
+    /** Steps the wall clock. The monotonic clock and timers are not affected. */
+    void wallError(long ms) {
+        wallErrorMs = ms;
     }
 
     /** True microseconds until this clock has gone on by {@code ms}. */

@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -21,9 +24,10 @@ final class SimCluster {
     /** The topic of the transactions' coordinators. */
     static final String COORDINATORS = Topic.TRANSACTION_STATE_TOPIC_NAME;
 
-    private static final int TRANSACTIONAL_PERCENT = 50;
     private static final long TOPIC_RETRY_MS = 300;
-    private static final long MAX_UPGRADE_MS = 10_000;
+    private static final long MAX_UPGRADE_MS = 5_000;
+    /** Above the ids that the controllers assign. */
+    private static final long FIRST_PRODUCER_ID = 1_000_000_000_000L;
 
     final Settings settings;
     final Timeline timeline = new Timeline();
@@ -39,20 +43,17 @@ final class SimCluster {
     private final Map<Long, Long> connections = new HashMap<>();
     private final Uuid topicId;
     private long instances;
+    private long nextProducerId = FIRST_PRODUCER_ID;
     private boolean mended;
     private boolean draining;
     private boolean quiet;
     private final List<SimClient> clients = new ArrayList<>();
+    private final List<Workload> workloads = new ArrayList<>();
 
-    /** @param trace gets a line for each thing of interest, or null */
-    SimCluster(long seed, Bug bug, Consumer<String> trace) {
-        this(seed, null, bug, trace);
-    }
-
-    /** @param given null to draw them from the seed */
-    SimCluster(long seed, Settings given, Bug bug, Consumer<String> trace) {
+    /** @param trace receives a line for each event of interest; may be null */
+    SimCluster(long seed, Settings settings, Bug bug, Consumer<String> trace) {
         this.chance = new Chance(seed);
-        this.settings = given == null ? settings(seed) : given;
+        this.settings = settings;
         this.trace = new Trace(timeline, trace);
         int count = settings.machines();
         this.network = new Network(timeline, chance.split(), count);
@@ -67,12 +68,12 @@ final class SimCluster {
         }
         this.brokers = new SimBroker[count];
         this.topicId = chance.uuid();
+        Feature.all().stream().filter(settings::has).forEach(feature -> workloads.add(feature.workload(this)));
     }
 
-    private Settings settings(long seed) {
-        Chance apart = new Chance(~seed);
-        boolean transactions = apart.percent(TRANSACTIONAL_PERCENT);
-        return Settings.draw(chance, transactions, apart.percent(50) ? 0 : apart.between(1, MAX_UPGRADE_MS));
+    static Settings settings(long seed, Set<Feature> features) {
+        Chance chance = new Chance(~seed);
+        return Settings.draw(chance, features, chance.percent(50) ? 0 : chance.between(1, MAX_UPGRADE_MS));
     }
 
     void start() {
@@ -89,6 +90,27 @@ final class SimCluster {
             clients.add(client);
             client.start();
         }
+        workloads.forEach(Workload::start);
+    }
+
+    List<Workload> workloads() {
+        return workloads;
+    }
+
+    /** Returns the workload of a class, if its feature is part of this run. */
+    <W extends Workload> Optional<W> workload(Class<W> type) {
+        return workloads.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
+
+    /** Returns the partitions that a client may write to: those of the main topic, and those that workloads offer. */
+    List<Partition> writable(SimClient client) {
+        List<Partition> all = new ArrayList<>();
+        for (int i = 0; i < settings.partitions(); i++) {
+            all.add(partition(i));
+        }
+        workloads.forEach(workload -> all.addAll(workload.writable(client)));
+        all.removeIf(partition -> client.image().topic(partition.topicId()).isEmpty());
+        return all;
     }
 
     List<SimClient> clients() {
@@ -131,8 +153,13 @@ final class SimCluster {
         return broker != null && broker.alive() ? broker : null;
     }
 
-    Uuid topicId() {
-        return topicId;
+    /** Returns a partition of the main topic. */
+    Partition partition(int index) {
+        return new Partition(topicId, index);
+    }
+
+    long nextProducerId() {
+        return nextProducerId++;
     }
 
     long nextInstance() {
@@ -268,22 +295,28 @@ final class SimCluster {
         }
         long serving = image.brokers().stream().filter(b -> !b.fenced()).count();
         if (serving == settings.brokers()) {
-            NewTopic topic = NewTopic.of(
-                    topicId,
-                    TOPIC,
-                    settings.partitions(),
-                    settings.replicationFactor(),
-                    Map.of("min.insync.replicas", Integer.toString(settings.minInSync())));
-            List<NewTopic> topics = settings.transactions() ? List.of(topic, coordinators()) : List.of(topic);
-            controller.propose(new Command.CreateTopics(topics, new PoolPolicy(settings.shards(), 1), false));
+            List<NewTopic> topics = new ArrayList<>();
+            topics.add(newTopic(topicId, TOPIC, settings.partitions(), Map.of()));
+            workloads.forEach(workload -> topics.addAll(workload.topics()));
+            controller.propose(create(topics));
         }
         controller.after(TOPIC_RETRY_MS, () -> makeTopic(controller));
     }
 
-    private NewTopic coordinators() {
+    Command create(List<NewTopic> topics) {
+        return new Command.CreateTopics(topics, new PoolPolicy(settings.shards(), 1), false);
+    }
+
+    NewTopic newTopic(Uuid id, String name, int partitions, Map<String, String> configs) {
+        Map<String, String> all = new TreeMap<>(configs);
+        all.put("min.insync.replicas", Integer.toString(settings.minInSync()));
+        return NewTopic.of(id, name, partitions, settings.replicationFactor(), all);
+    }
+
+    NewTopic internalTopic(String name) {
         return new NewTopic(
-                new Uuid(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits() + 1),
-                COORDINATORS,
+                chance.uuid(),
+                name,
                 2,
                 settings.replicationFactor(),
                 true,

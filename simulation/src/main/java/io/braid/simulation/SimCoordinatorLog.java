@@ -77,10 +77,13 @@ final class SimCoordinatorLog implements CoordinatorLog {
             sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // what the last leader wrote is not committed yet
             return;
         }
-        List<ByteBuffer> batches = cluster.bugs.decisions(shard.store().entries().stream()
-                .filter(entry -> entry.isBatch() && entry.partition() == partition)
+        Partition wanted = new Partition(topic.id(), partition);
+        List<ByteBuffer> stored = shard.store().entries().stream()
+                .filter(entry -> entry.isBatchOf(wanted))
                 .map(LogEntry::payload)
-                .toList());
+                .toList();
+        List<ByteBuffer> batches =
+                topic.name().equals(SimCluster.COORDINATORS) ? cluster.bugs.decisions(stored) : stored;
         ByteBuffer all = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(batch -> all.put(batch.duplicate()));

@@ -3,8 +3,10 @@ package io.braid.simulation;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.InSyncWithdrawal;
 import io.braid.broker.shard.Participation;
+import io.braid.broker.shard.SimulatedDeletions;
 import io.braid.broker.shard.replica.CommitListener;
 import io.braid.broker.shard.replica.FollowerPosition;
+import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaConfig;
@@ -44,7 +46,6 @@ final class SimShard implements Participation.Host {
     private static final long POLL_MS = 700;
     private static final long REQUEST_MS = 2_500;
     private static final int MAX_ENTRIES = 24;
-    private static final int MAX_BATCHES = 16;
 
     /** What a leader says to a follower: the shipped answer, and the entries, which the simulation carries beside it. */
     record Answer(ReplicaAnswer answer, List<LogEntry> entries) {}
@@ -61,6 +62,7 @@ final class SimShard implements Participation.Host {
     private final ShardReplica replica;
     private final InSyncWithdrawal withdrawal;
     private final Participation participation;
+    private final SimulatedDeletions deletions;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
     /** The commit LSN that each follower was told last. */
@@ -83,6 +85,12 @@ final class SimShard implements Participation.Host {
                 new InSyncWithdrawal(broker.id(), disk.damaged() && !cluster.bugs.is(Bug.LEAD_WITHOUT_LOST_ENTRIES));
         this.participation =
                 new Participation(this, store, replica, broker.transactions().joins());
+        this.deletions = new SimulatedDeletions(
+                this,
+                store,
+                replica,
+                () -> cluster.workload(RetentionWorkload.class).orElseThrow().scan(List.copyOf(store.entries())),
+                broker::inBackground);
         this.seenCommit = replica.commitLsn();
     }
 
@@ -102,11 +110,15 @@ final class SimShard implements Participation.Host {
 
     /** Tells the replica something that no image says. */
     void pretend(ShardAssignment assignment) {
-        storage(() -> replica.assign(assignment, broker.clock.nowMs()));
+        storage(() -> replica.assign(assignment, broker.clock.wallMs()));
     }
 
     ShardReplica replica() {
         return replica;
+    }
+
+    SimulatedDeletions deletions() {
+        return deletions;
     }
 
     // ---- role
@@ -118,6 +130,7 @@ final class SimShard implements Participation.Host {
             cluster.trace.log("shard %d: broker %d leads epoch=%d", shardId, broker.id(), leadingEpoch);
             cluster.tally.count("epochs begun");
             cluster.oracle.shard(shardId).onLeading(broker, leadingEpoch);
+            deletions.deleteTopicsMissingIn(image, broker.clock.wallMs());
         } else if (!replica.leads()) {
             leadingEpoch = -1;
             failWaiting();
@@ -137,7 +150,7 @@ final class SimShard implements Participation.Host {
             replica.resign();
             return;
         }
-        storage(() -> replica.assign(assignment, broker.clock.nowMs()));
+        storage(() -> replica.assign(assignment, broker.clock.wallMs()));
     }
 
     private void failWaiting() {
@@ -161,27 +174,25 @@ final class SimShard implements Participation.Host {
     // ---- clients
 
     void produce(Produce request, Consumer<Produced> answer) {
-        Optional<Errors> misled = misled(request.leaderEpoch());
-        if (misled.isPresent()) {
-            answer.accept(new Produced(misled.get(), -1, route()));
-            return;
-        }
+
         PartitionAppend append = new PartitionAppend(
-                cluster.topicId(),
-                request.partition(),
+                request.partition().topicId(),
+                request.partition().index(),
                 SimBatches.copy(request.batch()),
-                request.acksAll() ? cluster.settings.minInSync() : 0,
+                cluster.settings.minInSync(),
                 -1);
+        request.expectedOffset().ifPresent(append::onlyAt);
+        append.fencedBy(MetadataFence.of(broker.session().image(), shardId, broker.session()::image));
         AppendTask task = new AppendTask(
                 List.of(append),
-                request.acksAll(),
+                true,
                 broker.clock.wallMs() + REQUEST_MS,
                 request.writer(),
                 () -> answer.accept(
                         append.error() == Errors.NONE
                                 ? new Produced(Errors.NONE, append.baseOffset(), Route.UNKNOWN)
-                                : new Produced(append.error(), -1, route())));
-        if (request.writer().isPresent()) {
+                                : new Produced(append.error(), append.end(), route())));
+        if (leaderEpoch() >= 0 && request.writer().isPresent()) {
             participation.add(task);
         } else {
             take(task);
@@ -192,8 +203,8 @@ final class SimShard implements Participation.Host {
     @Override
     public void take(AppendTask task) {
         PartitionAppend append = task.appends().get(0);
-        storage(() -> replica.append(task.appends(), broker.clock.nowMs()));
-        if (append.error() != Errors.NONE || !task.waitForCommit()) {
+        storage(() -> replica.append(deletions.admit(task.appends()), broker.clock.wallMs()));
+        if (append.ackLsn() < 0 || !task.waitForCommit()) {
             task.onDone().run();
         } else {
             waiting.add(new Waiting(append.ackLsn(), error -> {
@@ -235,7 +246,11 @@ final class SimShard implements Participation.Host {
 
     @Override
     public void onControlEntry() {
-        cluster.tally.count("ends written to shards");
+        broker.submit(() -> {
+            if (!closed) {
+                afterChange();
+            }
+        });
     }
 
     @Override
@@ -260,7 +275,7 @@ final class SimShard implements Participation.Host {
             answer.accept(Fetched.failed(misled.get(), route()));
             return;
         }
-        int row = replica.find(cluster.topicId(), request.partition());
+        int row = find(request.partition());
         if (row < 0) {
             Errors error = request.offset() == 0
                     ? Errors.NONE
@@ -289,7 +304,7 @@ final class SimShard implements Participation.Host {
             end = replica.lastStableOffset(row);
             oracle.onLastStableOffset(broker, leadingEpoch, request.partition(), end);
         }
-        List<LogEntry> batches = read(request.partition(), request.offset(), end);
+        List<LogEntry> batches = read(request.partition(), request.offset(), end, request.maxBatches());
         List<Aborted> aborted = new ArrayList<>();
         if (request.committed() && !batches.isEmpty()) {
             store.transactions()
@@ -303,35 +318,38 @@ final class SimShard implements Participation.Host {
     }
 
     /** Somebody deletes records of a partition. */
-    void deleteRecords(int partition) {
-        int row = replica.leads() ? replica.find(cluster.topicId(), partition) : -1;
+    void deleteRecords(Partition partition) {
+        int row = replica.leads() ? find(partition) : -1;
         if (row < 0 || !replica.settled()) {
             return;
         }
         long target = cluster.chance.between(replica.logStartOffset(row) + 1, replica.highWatermark(row));
         if (target <= replica.highWatermark(row) && target > store.partitions().logStartOffset(row)) {
-            cluster.tally.count("log starts moved");
-            storage(() -> replica.appendLogStart(cluster.topicId(), partition, target, broker.clock.nowMs()));
-            afterChange();
+            cluster.oracle.shard(shardId).onDeleteRequested(partition, target);
+            deletions.deleteRecords(partition.topicId(), partition.index(), target, broker.clock.wallMs());
         }
     }
 
-    private List<LogEntry> read(int partition, long offset, long end) {
+    private int find(Partition partition) {
+        return replica.find(partition.topicId(), partition.index());
+    }
+
+    private List<LogEntry> read(Partition partition, long offset, long end, int maxBatches) {
         List<LogEntry> found = new ArrayList<>();
         List<LogEntry> log = store.entries();
         for (int i = log.size() - 1; i >= 0; i--) {
             LogEntry entry = log.get(i);
-            if (entry.isBatch() && entry.partition() == partition) {
+            if (entry.isBatchOf(partition)) {
                 if (entry.lastOffset() < offset) {
                     break;
                 }
                 if (entry.lastOffset() < end) {
-                    found.add(entry);
+                    store.disk().compacted().current(entry).ifPresent(found::add);
                 }
             }
         }
         Collections.reverse(found);
-        return found.size() > MAX_BATCHES ? found.subList(0, MAX_BATCHES) : found;
+        return found.size() > maxBatches ? found.subList(0, maxBatches) : found;
     }
 
     private Optional<Errors> misled(int clientEpoch) {
@@ -349,7 +367,7 @@ final class SimShard implements Participation.Host {
 
     void serve(ReplicaFetch request, Consumer<Answer> answer) {
         ReplicaFetch fetch = cluster.bugs.fetch(request, this);
-        long now = broker.clock.nowMs();
+        long now = broker.clock.wallMs();
         replica.onFetch(fetch, now);
         if (newest != null
                 && newest.replica(fetch.brokerId())
@@ -414,14 +432,14 @@ final class SimShard implements Participation.Host {
             return;
         }
         store.arriving(answer.entries());
-        storage(() -> replica.apply(answer.answer(), broker.clock.nowMs()));
+        storage(() -> replica.apply(answer.answer(), broker.clock.wallMs()));
         afterChange();
     }
 
     // ---- time
 
     void tick() {
-        long now = broker.clock.nowMs();
+        long now = broker.clock.wallMs();
         replica.tick(now);
         participation.tick(broker.clock.wallMs());
         replica.proposal(now).ifPresent(this::propose);
@@ -430,7 +448,7 @@ final class SimShard implements Participation.Host {
             force();
         }
         if (cluster.settings.deletes() && cluster.chance.oneIn(8)) {
-            deleteRecords(cluster.chance.below(cluster.settings.partitions()));
+            deleteRecords(cluster.partition(cluster.chance.below(cluster.settings.partitions())));
         }
         if (store.nextLsn() > 0 && cluster.chance.oneIn(15)) {
             store.checkpoint();
@@ -447,7 +465,7 @@ final class SimShard implements Participation.Host {
         cluster.bugs.proposed(command, this);
         broker.session().submit(command, result -> {
             if (!closed) {
-                replica.onProposalResult(command, result.error(), broker.clock.nowMs());
+                replica.onProposalResult(command, result.error(), broker.clock.wallMs());
                 afterChange();
             }
         });
@@ -455,7 +473,7 @@ final class SimShard implements Participation.Host {
 
     private void withdraw(Command.AlterShard command) {
         cluster.trace.log("shard %d: broker %d leaves the in-sync set: %s", shardId, broker.id(), command);
-        broker.session().submit(command, result -> withdrawal.onResult(broker.clock.nowMs()));
+        broker.session().submit(command, result -> withdrawal.onResult(broker.clock.wallMs()));
     }
 
     /** Something was appended, fetched, forced, or decided. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
 
 /** A shard's log as a process has it open, on a {@link ShardDisk}. Opening it recovers it. */
 final class SimStore implements ShardStore {
@@ -52,6 +53,13 @@ final class SimStore implements ShardStore {
             }
         }
         replayed.forEach(tables::apply);
+        disk.compacted().ends().forEach((partition, end) -> {
+            Uuid id = partition.topicId();
+            tables.transactions.onCompacted(
+                    tables.partitions.find(
+                            id.getMostSignificantBits(), id.getLeastSignificantBits(), partition.index()),
+                    end);
+        });
     }
 
     @Override
@@ -151,6 +159,8 @@ final class SimStore implements ShardStore {
         }
         if (entry.type() == EntryType.LOG_START) {
             listener.onLogStart(entry.lsn(), entry.idMsb(), entry.idLsb(), entry.partition(), entry.offset());
+        } else if (entry.type() == EntryType.TOPIC_DELETED) {
+            listener.onTopicDeleted(entry.lsn(), entry.idMsb(), entry.idLsb());
         }
         write(entry);
     }

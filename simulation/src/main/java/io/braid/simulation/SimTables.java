@@ -2,6 +2,7 @@ package io.braid.simulation;
 
 import io.braid.log.entry.EntryType;
 import io.braid.log.table.EpochTable;
+import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
 import io.braid.log.table.TransactionTable;
@@ -13,32 +14,36 @@ final class SimTables {
     final PartitionTable partitions = new PartitionTable();
     final ProducerTable producers = new ProducerTable(partitions, PRODUCER_BYTES, 42);
     final TransactionTable transactions = new TransactionTable();
-    EpochTable epochs = new EpochTable();
+    final EpochTable epochs;
+    private final LogTables all;
 
-    void apply(LogEntry entry) {
-        if (entry.leaderEpoch() > epochs.latestEpoch()) {
-            epochs.start(entry.leaderEpoch(), entry.lsn());
-        }
-        if (entry.isBatch()) {
-            applyBatch(entry);
-        } else if (entry.type() == EntryType.LOG_START) {
-            int row = partitions.findOrAdd(entry.idMsb(), entry.idLsb(), entry.partition());
-            if (entry.offset() > partitions.logStartOffset(row)) {
-                partitions.setLogStartOffset(row, entry.offset());
-            }
-        }
+    SimTables() {
+        this(new EpochTable());
     }
 
-    private void applyBatch(LogEntry entry) {
-        int row = partitions.findOrAdd(entry.idMsb(), entry.idLsb(), entry.partition());
-        partitions.setNextOffset(row, entry.lastOffset() + 1);
-        producers.onBatch(row, entry.payload(), 0, 0);
-        transactions.onBatch(row, entry.payload(), 0, entry.lsn());
+    private SimTables(EpochTable epochs) {
+        this.epochs = epochs;
+        this.all = new LogTables(partitions, producers, transactions, epochs);
+    }
+
+    void apply(LogEntry entry) {
+        all.onEpoch(entry.leaderEpoch(), entry.lsn());
+        if (entry.isBatch()) {
+            all.onBatch(
+                    partitions.findOrAdd(entry.idMsb(), entry.idLsb(), entry.partition()),
+                    entry.payload(),
+                    0,
+                    entry.lsn());
+        } else if (entry.type() == EntryType.LOG_START) {
+            all.onLogStart(entry.idMsb(), entry.idLsb(), entry.partition(), entry.offset(), entry.lsn());
+        } else if (entry.type() == EntryType.TOPIC_DELETED) {
+            all.onTopicDeleted(entry.idMsb(), entry.idLsb());
+        }
     }
 
     /** Tables of their own with the same contents, as a checkpoint holds them. */
     SimTables copy() {
-        SimTables copy = new SimTables();
+        SimTables copy = new SimTables(epochs.copy());
         partitions.forEach(row -> {
             int to = copy.partitions.findOrAdd(
                     partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
@@ -56,7 +61,7 @@ final class SimTables {
                             producers.lastOffsetDelta(p),
                             producers.timestampMs(p)));
         });
-        copy.epochs = epochs.copy();
+
         return copy;
     }
 }

@@ -4,6 +4,9 @@ import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.coordinator.CoordinatorTimer;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.GroupEvents;
+import io.braid.broker.group.GroupService;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ProducerIds;
 import io.braid.broker.transaction.OpenPartition;
@@ -21,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -29,19 +33,33 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shipped coordination of transactions in a broker's process, on the simulated network, shards and time. */
+/** Runs the shipped transaction and group coordinators in a broker's process, on the simulated network, shards and clock. */
 final class SimTransactions {
     private static final ConfigValues CONFIG = config();
 
     private final SimCluster cluster;
     private final SimBroker broker;
+    private final MetadataSource metadata = new Metadata();
     private final Timer timer = new Timer();
     private final TransactionService service;
+    private final GroupService groups;
+    private ClusterImage applied;
 
     SimTransactions(SimCluster cluster, SimBroker broker) {
         this.cluster = cluster;
         this.broker = broker;
-        Metadata metadata = new Metadata();
+
+        this.groups = new GroupService(new GroupService.Node(
+                broker.id(),
+                CONFIG,
+                PoolPolicy.DEFAULT,
+                metadata,
+                topic -> new SimCoordinatorLog(cluster, broker, topic),
+                joins(),
+                timer,
+                broker.clock::wallMs,
+                Runnable::run,
+                new GroupFailures()));
         this.service = new TransactionService(new TransactionService.Node(
                 broker.id(),
                 CONFIG,
@@ -49,7 +67,7 @@ final class SimTransactions {
                 metadata,
                 topic -> new SimCoordinatorLog(cluster, broker, topic),
                 new Held(),
-                (partition, end, answer) -> answer.accept(Errors.NONE),
+                groups,
                 this::ask,
                 new ProducerIds(broker.id(), metadata),
                 timer,
@@ -73,8 +91,18 @@ final class SimTransactions {
         return service.coordinator();
     }
 
+    MetadataSource metadata() {
+        return metadata;
+    }
+
+    GroupCoordinator groups() {
+        return groups.coordinator();
+    }
+
     /** The shards follow this image. */
     void apply(ClusterImage image) {
+        groups.apply(image, Optional.ofNullable(applied).map(image::changesSince));
+        applied = image;
         service.apply(image);
     }
 
@@ -177,6 +205,22 @@ final class SimTransactions {
         @Override
         public void close() {
             repeated.clear();
+        }
+    }
+
+    private final class GroupFailures implements GroupEvents {
+        @Override
+        public void committed(int offsets, long nanos) {}
+
+        @Override
+        public void rebalanced(int count) {}
+
+        @Override
+        public void loaded(long records, long millis) {}
+
+        @Override
+        public void failed(RuntimeException why) {
+            new Events().failed(why);
         }
     }
 

@@ -2,11 +2,14 @@ package io.braid.simulation;
 
 import io.braid.controller.Command;
 import io.braid.image.ShardImage;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * One run: a cluster, its clients and its faults, from a seed. The cluster comes up; then things break for a number of
@@ -14,7 +17,7 @@ import java.util.function.Supplier;
  */
 public final class Simulation {
     /** Events while things break, unless told otherwise. */
-    public static final int DEFAULT_STEPS = 3_000;
+    public static final int DEFAULT_STEPS = 6_000;
 
     private static final long START_LIMIT_US = 60_000_000;
     private static final long HEAL_LIMIT_US = 60_000_000;
@@ -24,6 +27,7 @@ public final class Simulation {
 
     private final long seed;
     private final int steps;
+    private final Set<Feature> features;
     private final Bug bug;
     private final Consumer<String> trace;
 
@@ -63,7 +67,9 @@ public final class Simulation {
      * @param steps events while things break
      * @param trace gets a line for each thing of interest, or null
      */
-    public Simulation(long seed, int steps, Bug bug, Consumer<String> trace) {
+    public Simulation(long seed, int steps, Set<Feature> features, Bug bug, Consumer<String> trace) {
+        this.features = EnumSet.noneOf(Feature.class);
+        this.features.addAll(features);
         this.seed = seed;
         this.steps = steps;
         this.bug = bug;
@@ -72,7 +78,7 @@ public final class Simulation {
 
     /** Runs it. Uses the calling thread only. */
     public Outcome run() {
-        SimCluster cluster = new SimCluster(seed, bug, trace);
+        SimCluster cluster = new SimCluster(seed, SimCluster.settings(seed, features), bug, trace);
         Violation violation = null;
         try {
             run(cluster);
@@ -95,7 +101,9 @@ public final class Simulation {
 
     private String replay() {
         String planted = bug == Bug.NONE ? "" : " --bug " + bug.option();
-        return "bin/braid simulate --seed " + seed + " --steps " + steps + planted + " --trace";
+        String names = features.stream().map(Feature::option).collect(Collectors.joining(","));
+        String selected = features.equals(Feature.all()) ? "" : " --features " + (names.isEmpty() ? "none" : names);
+        return "bin/braid simulate --seed " + seed + " --steps " + steps + selected + planted + " --trace";
     }
 
     private void run(SimCluster cluster) {

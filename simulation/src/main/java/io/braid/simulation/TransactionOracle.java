@@ -7,6 +7,7 @@ import io.braid.protocol.records.EndOfTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,7 @@ final class TransactionOracle {
     /** By their number, which the records carry. */
     private final List<Transaction> all = new ArrayList<>();
 
-    private final Map<Integer, PartitionTransactions> partitions = new TreeMap<>();
+    private final Map<Partition, PartitionTransactions> partitions = new LinkedHashMap<>();
 
     /** One transaction, as an observer of everything sees it. */
     private static final class Transaction {
@@ -53,11 +54,15 @@ final class TransactionOracle {
      * Whether anything is promised of a transaction. Not once its coordinator's log has lost acknowledged entries, as an operator accepted: it may have
      * forgotten the transaction, or that it was decided. What a shard of records loses is nobody else's concern.
      */
-    private boolean promised(int number) {
+    boolean promised(String transactionalId) {
         TopicImage coordinators =
                 cluster.oracle.newestImage().topic(SimCluster.COORDINATORS).orElseThrow();
-        int partition = CoordinatorTopic.partitionOf(all.get(number).transactionalId, coordinators);
+        int partition = CoordinatorTopic.partitionOf(transactionalId, coordinators);
         return !cluster.oracle.shard(coordinators.shardOf(partition)).lost();
+    }
+
+    private boolean promised(int number) {
+        return promised(all.get(number).transactionalId);
     }
 
     private boolean promised(LogEntry batch) {
@@ -82,7 +87,13 @@ final class TransactionOracle {
         decided(number, committed, "its producer");
     }
 
-    private void decided(int number, boolean committed, Object where) {
+    /** Returns whether a transaction is committed; empty until its outcome shows anywhere. */
+    Optional<Boolean> committed(int number) {
+        return all.get(number).committed;
+    }
+
+    /** Checks an outcome that showed in one place against all other places. */
+    void decided(int number, boolean committed, Object where) {
         Transaction transaction = all.get(number);
         boolean before = transaction.committed.orElse(committed);
         if (promised(number) && (before != committed || (committed && !transaction.commitAsked))) {
@@ -104,14 +115,14 @@ final class TransactionOracle {
         }
         long producer = BatchHeader.producerId(entry.payload(), 0);
         PartitionTransactions partition =
-                partitions.computeIfAbsent(entry.partition(), p -> new PartitionTransactions());
+                partitions.computeIfAbsent(entry.topicPartition(), p -> new PartitionTransactions());
         if (BatchHeader.isControl(entry.payload(), 0)) {
             boolean committed = EndOfTransaction.commits(entry.payload(), 0);
             List<LogEntry> ended =
                     Optional.ofNullable(partition.open.remove(producer)).orElse(List.of());
             for (LogEntry batch : ended) {
                 partition.ended.put(batch.offset(), committed);
-                decided(SimBatches.firstValue(batch.payload()), committed, "p" + entry.partition());
+                decided(SimBatches.firstValue(batch.payload()), committed, entry.topicPartition());
                 all.get(SimBatches.firstValue(batch.payload())).endedIn.add(shardId);
             }
             return;
@@ -133,20 +144,31 @@ final class TransactionOracle {
      *
      * @param taken whether it took it for committed
      */
-    void onRead(int partition, LogEntry batch, boolean taken) {
+    void onRead(Partition partition, LogEntry batch, boolean taken) {
         PartitionTransactions of = partitions.get(partition);
         Boolean committed = of == null ? null : of.ended.get(batch.offset());
         boolean promised = !cluster.oracle.shardOf(partition).lost() && promised(batch);
         if (promised && (committed == null || committed != taken)) {
             throw Oracle.broken(
                     "consumers see committed transactions only",
-                    "p%d: %s was %s, its transaction %d %s",
+                    "%s: %s was %s, its transaction %d %s",
                     partition,
                     batch,
                     taken ? "read" : "left out",
                     SimBatches.firstValue(batch.payload()),
                     committed == null ? "is open" : committed ? "is committed" : "was aborted");
         }
+    }
+
+    /** Returns whether the marker of a transactional batch is a commit; empty until the marker is replicated. */
+    Optional<Boolean> outcome(LogEntry batch) {
+        return Optional.ofNullable(partitions.get(batch.topicPartition())).map(of -> of.ended.get(batch.offset()));
+    }
+
+    boolean isOpen(LogEntry batch) {
+        return BatchHeader.isTransactional(batch.payload(), 0)
+                && !BatchHeader.isControl(batch.payload(), 0)
+                && outcome(batch).isEmpty();
     }
 
     /** A transaction that has ended in one shard and is open in another. */
@@ -166,15 +188,17 @@ final class TransactionOracle {
     List<String> open() {
         List<String> open = new ArrayList<>();
         partitions.forEach((partition, of) -> of.open.forEach((producer, batches) -> {
-            if (!cluster.oracle.shardOf(partition).lost() && promised(batches.get(0))) {
-                open.add("an end of producer " + producer + "'s transaction in p" + partition + ": " + batches);
+            if (!cluster.oracle.shardOf(partition).lost()
+                    && !cluster.oracle.deleted(partition.topicId())
+                    && promised(batches.get(0))) {
+                open.add("an end of producer " + producer + "'s transaction in " + partition + ": " + batches);
             }
         }));
         return open;
     }
 
     /** Whether readers of committed transactions may wait for good: for an end that a coordinator has forgotten. */
-    boolean mayHang(int partition) {
+    boolean mayHang(Partition partition) {
         PartitionTransactions of = partitions.get(partition);
         return of != null && of.open.values().stream().anyMatch(batches -> !promised(batches.get(0)));
     }

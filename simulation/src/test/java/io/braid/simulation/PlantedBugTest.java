@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,13 +12,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A simulation that finds nothing is worth something only if it finds what is there. */
 class PlantedBugTest {
     private static final int SEEDS = 1_500;
+    private static final int STEPS = 3_000;
+    private static final Set<Bug> ABOUT_TRANSACTIONS = Set.of(
+            Bug.MARKER_LOST_AT_FAILOVER,
+            Bug.STABLE_OFFSET_PAST_OPEN_TRANSACTION,
+            Bug.LATE_WRITE_ACCEPTED,
+            Bug.DECISION_FORGOTTEN);
 
     /** Seeds that catch bugs which few seeds catch: they are tried first, and all others when the code has changed so much that they do not. */
     private static final Map<Bug, Long> CAUGHT = Map.of(
-            Bug.SAME_EPOCH_WITHOUT_REPLICA, 77L,
-            Bug.DEAD_INCARNATION_FETCH, 986L,
+            Bug.SAME_EPOCH_WITHOUT_REPLICA, 13L,
+            Bug.DEAD_INCARNATION_FETCH, 454L,
             Bug.METADATA_BEHIND_EPOCH, 753L,
-            Bug.MARKER_LOST_AT_FAILOVER, 603L);
+            Bug.MARKER_LOST_AT_FAILOVER, 408L);
 
     @ParameterizedTest
     @EnumSource(
@@ -42,6 +49,8 @@ class PlantedBugTest {
     }
 
     private static Simulation.Outcome run(long seed, Bug bug) {
-        return new Simulation(seed, Simulation.DEFAULT_STEPS, bug, null).run();
+        // Without the load of the other features, the same number of events holds more faults.
+        Set<Feature> features = ABOUT_TRANSACTIONS.contains(bug) ? Set.of(Feature.TRANSACTIONS) : Set.of();
+        return new Simulation(seed, STEPS, features, bug, null).run();
     }
 }

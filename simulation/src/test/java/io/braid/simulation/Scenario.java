@@ -8,6 +8,7 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.log.config.FlushMode;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -27,19 +28,21 @@ final class Scenario {
 
     /** Three brokers on machines 3 to 5, controllers on 0 to 2. */
     static Scenario apart(FlushMode flush, Bug bug) {
-        return new Scenario(new Settings(3, 3, true, 3, 2, 4, 1, flush, 2, false, false, false, 0), bug);
+        return new Scenario(new Settings(3, 3, true, 3, 2, 4, 1, flush, 2, false, false, Set.of(), 0), bug);
     }
 
     /** Brokers and controllers together on machines 0 to 2. */
     static Scenario together() {
         return new Scenario(
-                new Settings(3, 3, false, 3, 2, 4, 1, FlushMode.REPLICATED, 2, false, false, false, 0), Bug.NONE);
+                new Settings(3, 3, false, 3, 2, 4, 1, FlushMode.REPLICATED, 2, false, false, Set.of(), 0), Bug.NONE);
     }
 
     /** As {@link #apart}, with transactions over both shards. */
     static Scenario withTransactions() {
         return new Scenario(
-                new Settings(3, 3, true, 3, 2, 4, 1, FlushMode.REPLICATED, 2, false, false, true, 0), Bug.NONE);
+                new Settings(
+                        3, 3, true, 3, 2, 4, 1, FlushMode.REPLICATED, 2, false, false, Set.of(Feature.TRANSACTIONS), 0),
+                Bug.NONE);
     }
 
     ClusterImage image() {

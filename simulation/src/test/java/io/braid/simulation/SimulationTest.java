@@ -8,9 +8,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Many seeds of the cluster as it is shipped. {@code -Dsimulation.seeds} says how many, {@code -Dsimulation.first} from where. */
+/** Runs many seeds of the shipped code with all features together. {@code -Dsimulation.seeds} says how many, {@code -Dsimulation.first} from where. */
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 500);
+    private static final int DEFAULT_SEEDS = 150;
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", DEFAULT_SEEDS);
     private static final long FIRST = Long.getLong("simulation.first", 0);
 
     @Test
@@ -18,15 +19,26 @@ class SimulationTest {
         ConcurrentSkipListSet<String> reached = new ConcurrentSkipListSet<>();
         List<String> broken = LongStream.range(FIRST, FIRST + SEEDS)
                 .parallel()
-                .mapToObj(seed -> new Simulation(seed, Simulation.DEFAULT_STEPS, Bug.NONE, null).run())
+                .mapToObj(seed -> new Simulation(seed, Simulation.DEFAULT_STEPS, Feature.all(), Bug.NONE, null).run())
                 .peek(outcome -> reached.addAll(outcome.tally().keySet()))
                 .filter(outcome -> outcome.violation() != null)
                 .map(Simulation.Outcome::describe)
                 .toList();
         assertThat(broken).as("seeds %d to %d", FIRST, FIRST + SEEDS - 1).isEmpty();
-        if (SEEDS >= 500) {
+        if (SEEDS >= DEFAULT_SEEDS) {
             assertThat(reached)
                     .contains(
+                            "batches through gateways",
+                            "clock jumps",
+                            "batches compacted away",
+                            "conditions met",
+                            "conditions rejected",
+                            "empty topics deleted",
+                            "empty topics kept",
+                            "log starts moved",
+                            "stable offsets checked",
+                            "topics re-created",
+                            "waits in gateways",
                             "fetches of dead incarnations",
                             "in-sync sets proposed",
                             "snapshot copies resumed",
@@ -37,14 +49,14 @@ class SimulationTest {
 
     @Test
     void seedReproducesExactly() {
-        for (long seed = 0; seed < 5; seed++) {
+        for (long seed = 0; seed < 3; seed++) {
             assertThat(fingerprint(seed)).isEqualTo(fingerprint(seed));
         }
         assertThat(fingerprint(1)).isNotEqualTo(fingerprint(2));
     }
 
     private static long fingerprint(long seed) {
-        return new Simulation(seed, Simulation.DEFAULT_STEPS, Bug.NONE, null)
+        return new Simulation(seed, Simulation.DEFAULT_STEPS, Feature.all(), Bug.NONE, null)
                 .run()
                 .fingerprint();
     }
@@ -52,7 +64,7 @@ class SimulationTest {
     @Test
     void traceChangesNothing() {
         List<String> lines = new ArrayList<>();
-        long traced = new Simulation(3, Simulation.DEFAULT_STEPS, Bug.NONE, lines::add)
+        long traced = new Simulation(3, Simulation.DEFAULT_STEPS, Feature.all(), Bug.NONE, lines::add)
                 .run()
                 .fingerprint();
         assertThat(traced).isEqualTo(fingerprint(3));

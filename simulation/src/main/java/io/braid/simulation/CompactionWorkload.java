@@ -1,0 +1,160 @@
+package io.braid.simulation;
+
+import io.braid.controller.NewTopic;
+import io.braid.log.compact.BatchSource;
+import io.braid.log.compact.LatestRecordSelector;
+import io.braid.log.compact.OffsetMap;
+import io.braid.log.index.BatchLocation;
+import io.braid.log.retention.BatchSelector;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/**
+ * Offers a compacted topic to all producers, and compacts it on every replica with the shipped {@link LatestRecordSelector}. A {@link
+ * CompactedConsumer} reads and checks it.
+ */
+final class CompactionWorkload implements Workload {
+    private static final long DELETE_RETENTION_MS = 500;
+    /** Room for four of the five keys, so that some passes are partial. */
+    private static final int MAP_BYTES = 8 * OffsetMap.ENTRY_BYTES;
+
+    private final SimCluster cluster;
+    private final Partition partition;
+    private CompactedConsumer consumer;
+
+    CompactionWorkload(SimCluster cluster) {
+        this.cluster = cluster;
+        this.partition = new Partition(cluster.chance.uuid(), 0);
+    }
+
+    @Override
+    public void start() {
+        consumer = new CompactedConsumer(cluster, cluster.clients().get(0), partition);
+        consumer.fetchLater();
+    }
+
+    @Override
+    public List<NewTopic> topics() {
+        return List.of(cluster.newTopic(partition.topicId(), "prices", 1, Map.of("cleanup.policy", "compact")));
+    }
+
+    @Override
+    public List<Partition> writable(SimClient client) {
+        return List.of(partition);
+    }
+
+    @Override
+    public List<String> missing() {
+        return consumer.missing();
+    }
+
+    @Override
+    public void tick(SimBroker broker) {
+        if (cluster.chance.oneIn(10)) {
+            broker.session()
+                    .image()
+                    .topic(partition.topicId())
+                    .map(topic -> broker.shard(topic.shardOf(0)))
+                    .ifPresent(shard -> {
+                        try {
+                            compact(shard, broker.clock.wallMs());
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+        }
+    }
+
+    private void compact(SimShard shard, long nowMs) throws IOException {
+        SimStore store = shard.store();
+        CompactedBatches compacted = store.disk().compacted();
+        int row = shard.replica().find(partition.topicId(), partition.index());
+        if (row < 0 || shard.replica().commitLsn() < store.nextLsn()) {
+            return;
+        }
+        store.disk().force(store.disk().size());
+        List<LogEntry> batches = store.entries().stream()
+                .filter(entry ->
+                        entry.isBatchOf(partition) && compacted.current(entry).isPresent())
+                .toList();
+        Function<LogEntry, ByteBuffer> bytes =
+                batch -> compacted.current(batch).orElseThrow().payload().duplicate();
+        BatchSource source = (from, to, visitor) -> {
+            for (LogEntry batch : batches) {
+                if (batch.lastOffset() >= from && batch.offset() < to && !visitor.visit(bytes.apply(batch))) {
+                    return;
+                }
+            }
+        };
+        Set<Long> newestOfProducers = new HashSet<>();
+        store.producers()
+                .forEach(
+                        row, producer -> newestOfProducers.add(store.producers().lastOffset(producer)));
+        LatestRecordSelector selector = new LatestRecordSelector(
+                new OffsetMap(MAP_BYTES, 0.5, new byte[16]),
+                source,
+                newestOfProducers::contains,
+                store.transactions().aborted(row),
+                true,
+                BufferSupplier.NO_CACHING);
+        long end = selector.map(
+                compacted.ends().getOrDefault(partition, 0L), shard.replica().lastStableOffset(row));
+        selector.select(nowMs, DELETE_RETENTION_MS);
+        for (LogEntry batch : batches) {
+            if (batch.offset() < end) {
+                BatchSelector.Verdict verdict = selector.select(new Candidate(batch, bytes.apply(batch)));
+                if (verdict.equals(BatchSelector.Verdict.DROP)) {
+                    cluster.tally.count("batches compacted away");
+                    compacted.replace(batch, Optional.empty());
+                } else if (verdict.bytes() != null) {
+                    compacted.replace(batch, Optional.of(SimBatches.copy(verdict.bytes())));
+                }
+            }
+        }
+        compacted.ends().put(partition, end);
+        store.transactions().onCompacted(row, end);
+    }
+
+    private record Candidate(LogEntry entry, ByteBuffer bytes) implements BatchSelector.Candidate {
+        @Override
+        public long topicIdMsb() {
+            return entry.idMsb();
+        }
+
+        @Override
+        public long topicIdLsb() {
+            return entry.idLsb();
+        }
+
+        @Override
+        public int partition() {
+            return entry.partition();
+        }
+
+        @Override
+        public BatchLocation at() {
+            return new BatchLocation(
+                    0,
+                    0,
+                    bytes.remaining(),
+                    entry.offset(),
+                    entry.lastOffset(),
+                    entry.leaderEpoch(),
+                    BatchHeader.maxTimestamp(bytes, 0));
+        }
+
+        @Override
+        public long lsn() {
+            return entry.lsn();
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.braid.simulation;
+
+import io.braid.log.entry.EntryType;
+import io.braid.log.retention.LogStartAdvance;
+import io.braid.log.retention.Retention;
+import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.retention.RetentionScan;
+import io.braid.protocol.records.BatchHeader;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Expires records by their timestamps. A model replaces the scan of segment indexes; the shipped {@code ShardDeletions} decides how far the
+ * log start offset really moves. Checks that retention deletes only expired batches, and none of an open transaction.
+ */
+final class RetentionWorkload implements Workload {
+    private static final long SHORT_LIVED_MS = 500;
+
+    private final SimCluster cluster;
+    private final long retentionMs;
+    /** The batches that a scan has found expired. Replicas share the objects. */
+    private final Set<LogEntry> expired = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    RetentionWorkload(SimCluster cluster) {
+        this.cluster = cluster;
+        this.retentionMs = cluster.chance.between(1_000, 15_000);
+    }
+
+    /** The brokers act in {@link #tick}. */
+    @Override
+    public void start() {}
+
+    @Override
+    public void tick(SimBroker broker) {
+        for (SimShard shard : broker.shards()) {
+            if (shard.leaderEpoch() >= 0 && cluster.writing() && cluster.chance.oneIn(8)) {
+                shard.deletions().retain(this::retentionOf, broker.clock.wallMs());
+            }
+        }
+    }
+
+    private Retention retentionOf(Uuid topicId) {
+        String name = cluster.oracle.topic(topicId).name();
+        if (name.equals(SimCluster.TOPIC)) {
+            return new Retention(retentionMs, -1);
+        }
+        return name.startsWith(TopicWorkload.PREFIX) ? new Retention(SHORT_LIVED_MS, -1) : Retention.UNLIMITED;
+    }
+
+    /** Returns a scan over a snapshot of a log, which includes uncommitted entries. */
+    RetentionScan scan(List<LogEntry> log) {
+        return new RetentionScan() {
+            @Override
+            public List<LogStartAdvance> run(RetentionPolicy policy, long nowMs) {
+                return advances(log, policy, nowMs);
+            }
+
+            @Override
+            public void capRoll(RetentionPolicy policy) {}
+        };
+    }
+
+    private List<LogStartAdvance> advances(List<LogEntry> log, RetentionPolicy policy, long nowMs) {
+        Map<Partition, LogStartAdvance> advances = new LinkedHashMap<>();
+        Set<Partition> retained = new HashSet<>();
+        for (LogEntry entry : log) {
+            Partition partition = entry.topicPartition();
+            if (!entry.isBatch() || retained.contains(partition)) {
+                continue;
+            }
+            long ms = policy.of(partition.topicId()).ms();
+            if (ms >= 0 && BatchHeader.maxTimestamp(entry.payload(), 0) < nowMs - ms) {
+                expired.add(entry);
+                advances.put(
+                        partition,
+                        new LogStartAdvance(entry.idMsb(), entry.idLsb(), entry.partition(), entry.lastOffset() + 1));
+            } else {
+                retained.add(partition);
+            }
+        }
+        advances.forEach(
+                (partition, advance) -> cluster.oracle.shardOf(partition).onExpired(partition, advance.newLogStart()));
+        return List.copyOf(advances.values());
+    }
+
+    @Override
+    public void onCommitted(int shardId, LogEntry entry) {
+        if (entry.type() != EntryType.LOG_START) {
+            return;
+        }
+        Partition partition = entry.topicPartition();
+        ShardOracle shard = cluster.oracle.shard(shardId);
+        cluster.tally.count("log starts moved");
+        for (LogEntry batch : shard.batches(partition, shard.deleteRequestedBelow(partition), entry.offset())) {
+
+            if (!expired.contains(batch)) {
+                throw Oracle.broken(
+                        "retention deletes only expired records", "%s is deleted, but no scan found it expired", batch);
+            }
+            if (cluster.oracle.transactions().isOpen(batch)) {
+                throw Oracle.broken(
+                        "retention never cuts an open transaction",
+                        "%s is deleted by log start offset %d",
+                        batch,
+                        entry.offset());
+            }
+        }
+    }
+}

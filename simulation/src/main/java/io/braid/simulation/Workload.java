@@ -1,0 +1,42 @@
+package io.braid.simulation;
+
+import io.braid.controller.Command;
+import io.braid.controller.NewTopic;
+import io.braid.image.MetadataRecord;
+import java.util.List;
+
+/**
+ * The load and the checks of one {@link Feature} in one run. The {@code on} methods report what really happened in the cluster, and
+ * throw a {@link Violation} if that breaks a guarantee of the feature.
+ */
+interface Workload {
+    /** Schedules the first actions. The cluster is not up yet. */
+    void start();
+
+    /** Returns the topics to create together with the main topic. */
+    default List<NewTopic> topics() {
+        return List.of();
+    }
+
+    /** Returns the partitions that the producers of other workloads on this client may also write to. */
+    default List<Partition> writable(SimClient client) {
+        return List.of();
+    }
+
+    /** Runs on a broker about ten times per second. */
+    default void tick(SimBroker broker) {}
+
+    /** Reports a committed metadata record and the command that caused it. */
+    default void onMetadata(Command command, MetadataRecord record) {}
+
+    /** Reports a committed log entry, once and in log order. */
+    default void onCommitted(int shardId, LogEntry entry) {}
+
+    /** Reports that a producer received the acknowledgement of the batch at an offset. */
+    default void onAcknowledged(Partition partition, long offset) {}
+
+    /** Lists the conditions that must hold after the faults have ended and do not hold yet. */
+    default List<String> missing() {
+        return List.of();
+    }
+}

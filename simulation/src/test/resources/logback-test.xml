@@ -1,0 +1,7 @@
+<!-- Simulated faults make the shipped code log thousands of warnings. A failing seed prints its replay command instead. -->
+<configuration>
+  <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder><pattern>%-5level %logger{0} %msg%n</pattern></encoder>
+  </appender>
+  <root level="ERROR"><appender-ref ref="OUT"/></root>
+</configuration>
