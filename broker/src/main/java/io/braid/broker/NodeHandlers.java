@@ -43,13 +43,13 @@ import io.braid.broker.security.Authorizer;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.ShardTransactions;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.api.CoordinatedProducers;
 import io.braid.broker.transaction.api.TransactionHandlers;
 import io.braid.broker.transaction.coordinator.TransactionService;
 import io.braid.controller.PoolPolicy;
-import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestHandler;
@@ -161,7 +161,7 @@ final class NodeHandlers implements AutoCloseable {
                         coldReads),
                 this::join,
                 new ThreadTimer("braid-groups"),
-                System::currentTimeMillis,
+                SteadyClock.SYSTEM::nowMs,
                 background,
                 metrics.groups()));
         ShardTransactions held = new ShardTransactions(shards, topic -> metadata.image()
@@ -177,7 +177,8 @@ final class NodeHandlers implements AutoCloseable {
                         shards,
                         topic,
                         () -> metadata.image().topic(topic.name()).orElse(topic),
-                        of -> forDecisions(metadata.image(), of, minInSyncReplicas),
+                        of -> TransactionService.minInSyncReplicas(
+                                metadata.image(), of, minInSyncReplicas.applyAsInt(of)),
                         coldReads),
                 held,
                 groups,
@@ -285,15 +286,6 @@ final class NodeHandlers implements AutoCloseable {
 
     GroupService groups() {
         return groups;
-    }
-
-    /**
-     * Where there are three replicas a coordinator's decision is on two before a client hears of it, as in Kafka: it must not be easier to lose
-     * than the records that it is about. With two, a broker that is away would stop all transactions.
-     */
-    private static int forDecisions(ClusterImage image, TopicImage topic, ToIntFunction<TopicImage> minInSyncReplicas) {
-        int replicas = image.shardOf(topic, 0).replicas().size();
-        return Math.max(minInSyncReplicas.applyAsInt(topic), replicas > 2 ? 2 : 1);
     }
 
     TransactionService transactions() {

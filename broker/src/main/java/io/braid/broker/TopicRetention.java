@@ -32,6 +32,12 @@ final class TopicRetention implements RetentionPolicy {
         }
     }
 
+    /** A shard's clock stays ahead after the wall clock is set back, and must not make records expire early. */
+    @Override
+    public long referenceTimeMs(long nowMs) {
+        return Math.min(nowMs, System.currentTimeMillis());
+    }
+
     private Retention of(TopicImage topic) {
         TopicSettings found = settings.of(image, topic);
         return found.delete()

@@ -263,6 +263,19 @@ class RetentionOnDiskTest {
 
             assertThat(scan(log, nowhere(log), new OldestRecords()).run(policy, startMs + HOUR_MS))
                     .isEmpty();
+            RetentionPolicy afterClockCorrection = new RetentionPolicy() {
+                @Override
+                public Retention of(Uuid topic) {
+                    return policy.of(topic);
+                }
+
+                @Override
+                public long referenceTimeMs(long nowMs) {
+                    return startMs;
+                }
+            };
+            assertThat(log.log.retentionScan().run(afterClockCorrection, startMs + HOUR_MS + 1))
+                    .isEmpty();
             assertThat(log.log.retentionScan().run(policy, startMs + HOUR_MS + 1))
                     .containsExactly(new LogStartAdvance(1, 1, 0, 1));
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.coordinator;
 
+import io.braid.broker.shard.SteadyClock;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -23,7 +24,7 @@ public final class ThreadTimer implements CoordinatorTimer {
     @Override
     public void every(long ms, LongConsumer task) {
         var unused = thread.scheduleWithFixedDelay(
-                () -> task.accept(System.currentTimeMillis()), ms, ms, TimeUnit.MILLISECONDS);
+                () -> task.accept(SteadyClock.SYSTEM.nowMs()), ms, ms, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
      * @param logs of the partitions of the offsets topic
      * @param joins how offsets get into transactions
      * @param timer closed with the service
-     * @param clockMs the wall clock that the shard threads use
+     * @param clockMs the clock that the shard threads use
      * @param background threads for assignments
      */
     public record Node(

@@ -7,6 +7,7 @@ import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -229,7 +230,7 @@ public final class ProduceHandler implements ApiHandler {
                 answer(ctx, topics);
             }
         };
-        long deadlineMs = clockMs.getAsLong() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
+        long deadlineMs = SteadyClock.SYSTEM.nowMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
         byShard.forEach((shard, appends) -> {
             MetadataFence fence = MetadataFence.of(validated, shard, image);
             appends.forEach(append -> append.fencedBy(fence));

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param waitForCommit acks=all: done when every batch is committed; otherwise when it is appended (and forced to disk
  *                      where the flush mode says so)
- * @param deadlineMs    wall-clock time after which it is answered with REQUEST_TIMED_OUT instead of waiting on
+ * @param deadlineMs    {@link SteadyClock} time at which the task fails with REQUEST_TIMED_OUT
  * @param writer        who writes the transactional batches, if there are any
  * @param onDone        called once on the shard thread when each batch has its answer
  */

@@ -61,7 +61,7 @@ final class OpenShards {
             TransactionJoins transactions) {
         this.directories = directories;
         for (int i = 0; i < shardThreads; i++) {
-            threads.add(new ShardThread("braid-shard-" + i, System::currentTimeMillis));
+            threads.add(new ShardThread("braid-shard-" + i, SteadyClock.SYSTEM::nowMs));
         }
         this.background = Executors.newFixedThreadPool(2, runnable -> {
             Thread thread = new Thread(runnable, "braid-log-background");

@@ -59,14 +59,15 @@ public final class PartitionRetention implements RetentionScan {
     public List<LogStartAdvance> run(RetentionPolicy policy, long nowMs) throws IOException {
         List<LogStartAdvance> advances = new ArrayList<>();
         Together rows = new Together(policy);
+        long referenceMs = policy.referenceTimeMs(nowMs);
         try {
             partitions.forEach(row -> {
                 rows.add(row);
                 if (rows.count == TOGETHER) {
-                    advance(rows, nowMs, advances);
+                    advance(rows, referenceMs, advances);
                 }
             });
-            advance(rows, nowMs, advances);
+            advance(rows, referenceMs, advances);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

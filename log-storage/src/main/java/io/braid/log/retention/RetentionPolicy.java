@@ -17,4 +17,9 @@ public interface RetentionPolicy {
             found[i] = of(topics[i]);
         }
     }
+
+    /** Returns the time against which ages are measured, given the time of the shard's thread. */
+    default long referenceTimeMs(long nowMs) {
+        return nowMs;
+    }
 }

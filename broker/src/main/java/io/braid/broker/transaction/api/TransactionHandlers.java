@@ -3,6 +3,7 @@ package io.braid.broker.transaction.api;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.security.Authorizer;
+import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import io.braid.protocol.page.PageApis;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -15,10 +16,10 @@ public record TransactionHandlers(TransactionCoordinator transactions, MetadataS
                 .kafka(ApiKeys.END_TXN, new EndTxnHandler(transactions, authorizer))
                 .kafka(
                         ApiKeys.LIST_TRANSACTIONS,
-                        new ListTransactionsHandler(transactions, authorizer, System::currentTimeMillis))
+                        new ListTransactionsHandler(transactions, authorizer, SteadyClock.SYSTEM::nowMs))
                 .vendor(
                         PageApis.api(PageApis.TRANSACTIONS),
-                        new TransactionsPageHandler(transactions, authorizer, System::currentTimeMillis))
+                        new TransactionsPageHandler(transactions, authorizer, SteadyClock.SYSTEM::nowMs))
                 .kafka(
                         ApiKeys.DESCRIBE_TRANSACTIONS,
                         new DescribeTransactionsHandler(transactions, metadata, authorizer));
