@@ -124,20 +124,6 @@ class AbortMarkersTest extends CompactedLog {
     }
 
     @Test
-    void aReaderOfUncompactedBatchesCanTellWhichWereRemoved() throws IOException {
-        abortThenCommit();
-        write(6, "c", "aborted"); // keeps its header
-        end(6, false);
-        assertThat(view(0).isRemovedByCompaction(1)).isFalse();
-
-        compactAfter(0);
-
-        assertThat(view(0).isRemovedByCompaction(1)).isTrue();
-        assertThat(view(0).isRemovedByCompaction(3)).isFalse();
-        assertThat(view(0).isRemovedByCompaction(5)).isTrue();
-    }
-
-    @Test
     void consumersSeeTheLatestCommittedValuesAcrossPassesAndCrashes() throws IOException {
         Random random = new Random(1);
         Map<String, String> expected = new HashMap<>();

@@ -203,15 +203,6 @@ public final class PartitionView implements ReadableRecords {
         });
     }
 
-    @Override
-    public boolean isRemovedByCompaction(long baseOffset) throws IOException {
-        return look(view -> baseOffset < view.index.compactedEnd()
-                && view.index
-                        .floor(baseOffset)
-                        .filter(batch -> batch.lastOffset() >= baseOffset && batch.sizeBytes() > BatchHeader.SIZE)
-                        .isEmpty());
-    }
-
     /** First record with a timestamp of at least {@code timestampMs}, below {@code endOffset}. May block. */
     @Override
     public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException {

@@ -33,11 +33,6 @@ public interface ReadableRecords {
     /** Where so many bytes of whole batches end that begin with the one at {@code offset}. May block. */
     long endOffsetOf(long sizeBytes, long offset) throws IOException;
 
-    /** Whether compaction has removed all records of the batch with this base offset. May block. */
-    default boolean isRemovedByCompaction(long baseOffset) throws IOException {
-        return false;
-    }
-
     /** First record with a timestamp of at least {@code timestampMs}, below {@code endOffset}. May block. */
     Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException;
 

@@ -4,6 +4,7 @@ import static io.braid.log.compact.Keyed.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.EndOfTransaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BatchCleanerTest {
     private static final long NOW = 1_000_000;
@@ -32,6 +34,19 @@ class BatchCleanerTest {
 
     private Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) {
         return cleaner(Long.MAX_VALUE, NOW).clean(batch, keepHeader);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMarkerKeepsItsTypeAndTimestampWhenItGetsADeleteHorizon(boolean commit) {
+        ByteBuffer marker = EndOfTransaction.of(5, (short) 0, commit, 0, 10);
+
+        ByteBuffer left =
+                cleaner(Long.MAX_VALUE, NOW).expireMarker(marker, false).orElseThrow();
+
+        assertThat(Keyed.read(left).deleteHorizonMs()).hasValue(NOW + DELETE_RETENTION);
+        assertThat(Keyed.read(left).iterator().next().timestamp()).isEqualTo(10);
+        assertThat(EndOfTransaction.commits(left, left.position())).isEqualTo(commit);
     }
 
     @ParameterizedTest
