@@ -3,7 +3,6 @@
  * and nothing comes twice.
  */
 import { get, reached, url } from './api.js';
-import { positions } from './positions.js';
 
 const FIRST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 4000;
@@ -45,8 +44,8 @@ export function follow(topic, query, { count, position }, { onRecords, onState, 
 
   const begin = async () => {
     try {
-      const { records, next } = await get(address({ from: `last:${count}` }), given.signal);
-      position = positions(next);
+      const { records, cursor } = await get(address({ from: `last:${count}` }), given.signal);
+      position = cursor;
       onRecords(records);
       open();
     } catch (failure) {
@@ -76,7 +75,7 @@ export function follow(topic, query, { count, position }, { onRecords, onState, 
   const onBreak = () => {
     source.close();
     onState('waiting');
-    get(address({ from: position, limit: 1, maxBytes: 1 }), given.signal).then(
+    get(address({ from: 'latest', limit: 1, maxBytes: 1 }), given.signal).then(
       () => later(open),
       (failure) => later(open, failure),
     );

@@ -1,9 +1,3 @@
-/** How far somebody has read, as the address and the node have it: 0:17,3:5 are offsets by partition. Pure. */
-export const positions = (next) =>
-  Object.entries(next)
-    .map(([partition, offset]) => `${partition}:${offset}`)
-    .join(',');
-
 /** 0,1,2,5 is 0-2,5. */
 export function ranges(partitions) {
   const all = [];

@@ -4,7 +4,7 @@ import { close, link } from '../core/address.js';
 import { url } from '../core/api.js';
 import { bytes, many, when } from '../core/format.js';
 import { useLoad } from '../core/load.js';
-import { positions, ranges } from '../core/positions.js';
+import { ranges } from '../core/positions.js';
 import { RecordSheet } from '../parts/record-sheet.js';
 import { RecordTable } from '../parts/record-table.js';
 import { ClientCommand } from '../parts/client-command.js';
@@ -24,7 +24,7 @@ const isFiltered = ({ key, value, header }) => Boolean(key || value || header);
 const Page = component(({ topic, query, hrefOf }) => {
   const parts = ['topics', topic.name];
   const list = useLoad(url([...parts, 'records'], { ...asked(query), limit: PAGE }));
-  return loaded(list, ({ records, next, end, scannedBytes }) => [
+  return loaded(list, ({ records, cursor, end, scannedBytes }) => [
     records.length === 0 && end && Empty({ title: isFiltered(query) ? 'No record from there on fits' : 'No records from there on' }),
     records.length > 0 && RecordTable({ records, hrefOf, isView: topic.view !== undefined }),
     p(
@@ -32,7 +32,7 @@ const Page = component(({ topic, query, hrefOf }) => {
       isFiltered(query) && `${many(records.length, 'record')} in the ${bytes(scannedBytes)} that were searched${records.length > 0 ? `, up to ${when(records.at(-1).timestamp)}` : ''}. `,
       end
         ? ['That is all for now. ', a({ href: link(parts, { ...query, from: '' }) }, 'Follow what comes')]
-        : a({ href: link(parts, { ...query, from: positions(next) }), 'data-key': 'n' }, isFiltered(query) ? 'Search on' : 'Next'),
+        : a({ href: link(parts, { ...query, from: cursor }), 'data-key': 'n' }, isFiltered(query) ? 'Search on' : 'Next'),
     ),
   ]);
 });

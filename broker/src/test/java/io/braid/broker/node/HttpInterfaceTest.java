@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.node.HttpCalls.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -66,7 +69,7 @@ class HttpInterfaceTest {
                 "/v1/topics/order.1/records",
                 "{'key': 'o1', 'value': {'total': 1.50}, 'headers': [{'name': 'by', 'value': 'curl'}]}");
         assertThat(written.status()).as(written.text()).isEqualTo(200);
-        assertThat(written.header("etag")).isEqualTo("\"1\"");
+        assertThat(written.header("etag")).isEqualTo(etag("order.1", 1));
         assertThat(written.json().at("/records/0/offset").asInt(-1)).isZero();
 
         Reply read = http.get("/v1/topics/order.1/records");
@@ -76,7 +79,7 @@ class HttpInterfaceTest {
         assertThat(record.at("/headers/0/value").asText()).isEqualTo("curl");
         assertThat(read.json().get("end").asBoolean()).isTrue();
         assertThat(read.json().at("/next/0").asInt()).isEqualTo(1);
-        assertThat(read.header("etag")).isEqualTo("\"1\"");
+        assertThat(read.header("etag")).isEqualTo(etag("order.1", 1));
         assertThat(read.header("x-content-type-options")).isEqualTo("nosniff");
 
         Reply whole = http.get("/v1/topics/order.1/records/0/0?as=text");
@@ -172,10 +175,84 @@ class HttpInterfaceTest {
             statuses.add(reply.status());
             if (reply.status() == 412) {
                 assertThat(reply.json().at("/error/end").asInt()).isEqualTo(2);
-                assertThat(reply.header("etag")).isEqualTo("\"2\"");
+                assertThat(reply.header("etag")).isEqualTo(etag("order.race", 2));
             }
         }
         assertThat(statuses).containsOnly(200, 412).containsOnlyOnce(200);
+    }
+
+    private String etag(String topic, long offset) throws Exception {
+        return "\"" + offset + "@"
+                + http.get("/v1/topics/" + topic).json().get("id").asText() + "\"";
+    }
+
+    private void delete(String topic) throws Exception {
+        try (var admin = node.admin()) {
+            admin.deleteTopics(List.of(topic)).all().get();
+        }
+    }
+
+    @Test
+    void etagOfDeletedTopicFailsTheCondition() throws Exception {
+        String path = "/v1/topics/order.tagged/records";
+        String old = http.post(path, "{'value': 'old'}").header("etag");
+        delete("order.tagged");
+
+        assertThat(http.post(path, "{'value': 'stale'}", "if-match", old).status())
+                .isEqualTo(412);
+        assertThat(http.get("/v1/topics/order.tagged").status()).isEqualTo(404);
+
+        String current =
+                http.post(path, "{'value': 'new'}", "if-match", "\"0\"").header("etag");
+        Reply rejected = http.post(path, "{'value': 'stale'}", "if-match", old);
+        assertThat(rejected.status()).isEqualTo(412);
+        assertThat(rejected.header("etag")).isEqualTo(current);
+        assertThat(rejected.json().at("/error/end").asInt()).isEqualTo(1);
+
+        assertThat(http.post(path, "{'value': 'tagged'}", "if-match", current).status())
+                .isEqualTo(200);
+        assertThat(http.post(path, "{'value': 'plain'}", "if-match", "\"2\"").status())
+                .isEqualTo(200);
+        assertThat(http.post(path, "{'value': 'bad'}", "if-match", "\"3@x\"").status())
+                .isEqualTo(400);
+        assertThat(texts(http.get(path).json().get("records"), "value")).containsExactly("new", "tagged", "plain");
+    }
+
+    @Test
+    void positionsInDeletedTopicDoNotSkipRecordsOfItsSuccessor() throws Exception {
+        String path = "/v1/topics/order.again/records";
+        http.post(path, "{'value': 'old'}");
+        String cursor = http.get(path).json().get("cursor").asText();
+        String eventId = firstEventId(path + "?from=latest");
+        assertThat(firstEventId(path, "last-event-id", eventId))
+                .isEqualTo(eventId)
+                .startsWith("0:1@");
+        delete("order.again");
+        http.post(path, "{'records': [{'value': 'a'}, {'value': 'b'}]}");
+
+        assertThat(firstEventId(path, "last-event-id", eventId)).startsWith("0:0@");
+        assertThat(firstEventId(path + "?lastEventId=" + cursor)).startsWith("0:0@");
+        assertThat(firstEventId(path, "last-event-id", "0:1")).startsWith("0:1@");
+        assertThat(http.get(path + "?from=" + cursor).status()).isEqualTo(410);
+        String current = http.get(path + "?limit=1").json().get("cursor").asText();
+        for (String from : List.of(current, "0:1", "1")) {
+            assertThat(texts(http.get(path + "?from=" + from).json().get("records"), "value"))
+                    .containsExactly("b");
+        }
+    }
+
+    /** Returns the position at which an event stream starts. */
+    private String firstEventId(String path, String... headers) throws Exception {
+        HttpRequest request = http.request(path, headers)
+                .header("accept", "text/event-stream")
+                .build();
+        try (Stream<String> lines =
+                http.client().send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+            return lines.filter(line -> line.startsWith("id: "))
+                    .findFirst()
+                    .orElseThrow()
+                    .substring("id: ".length());
+        }
     }
 
     private Reply post(String path, String json, String... headers) {

@@ -59,7 +59,7 @@ final class Following {
     /**
      * The answer that begins to follow, once it is known from where.
      *
-     * @param outdated whether there are other partitions by now: the reader has to come again, and then gets them from their beginning
+     * @param outdated whether the topic was deleted or has new partitions; the stream then ends, and the client has to reconnect
      */
     static CompletableFuture<Answer> begin(RecordSource source, RecordQuery query, BooleanSupplier outdated) {
         return source.offsets(query.partitions(), RecordSource.EARLIEST)
@@ -169,16 +169,20 @@ final class Following {
     }
 
     private void event(ByteArrayOutputStream piece, StoredRecord record) {
-        text(piece, "id: " + Positions.text(positions) + "\nevent: record\ndata: ");
+        text(piece, "id: " + eventId() + "\nevent: record\ndata: ");
         Answer.write(out -> RecordJson.write(out, record, query.format()), piece);
         text(piece, "\n\n");
     }
 
     /** Tells how far this is when there is nothing else to tell. */
     private void position(ByteArrayOutputStream piece) {
-        text(piece, "id: " + Positions.text(positions) + "\nevent: position\ndata: ");
+        text(piece, "id: " + eventId() + "\nevent: position\ndata: ");
         Answer.write(out -> Positions.write(out, positions), piece);
         text(piece, "\n\n");
+    }
+
+    private String eventId() {
+        return query.tag().appendTo(Positions.text(positions));
     }
 
     private static void text(ByteArrayOutputStream piece, String text) {

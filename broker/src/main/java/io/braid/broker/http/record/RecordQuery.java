@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 /**
  * What somebody wants to read. Immutable.
  *
+ * @param tag for the positions in the response
  * @param limit records
  * @param maxBytes that are read from the logs for it
  * @param maxValue bytes of a key, a value or a header's value that are shown
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 record RecordQuery(
         Set<Integer> partitions,
         Start start,
+        TopicTag tag,
         RecordFilter filter,
         ValueFormat format,
         int limit,
@@ -68,16 +70,27 @@ record RecordQuery(
         }
     }
 
-    /** @param last where a reader was that comes again */
-    static RecordQuery of(Query query, TopicImage topic, Optional<String> last) {
+    /**
+     * Parses a query. A position in a deleted topic of the same name means the beginning of this topic.
+     *
+     * @param last the id of the last event that a reconnecting client received
+     */
+    static RecordQuery of(Query query, TopicImage topic, TopicTag tag, Optional<String> last) {
         Set<Integer> partitions = partitions(query, topic);
-        Start start = last.isPresent()
-                ? new Start(Place.POSITIONS, 0, Positions.parse(last.get()))
-                : start(query.text("from", "earliest"), partitions, topic);
+        String from = last.orElseGet(() -> query.text("from", "earliest"));
+        Start start;
+        if (tag.isStale(from)) {
+            start = Start.at(Place.EARLIEST, 0);
+        } else if (last.isPresent()) {
+            start = new Start(Place.POSITIONS, 0, Positions.parse(TopicTag.strip(from)));
+        } else {
+            start = start(TopicTag.strip(from), partitions, topic);
+        }
         int usual = start.place() == Place.LAST ? (int) start.number() : 100;
         return new RecordQuery(
                 partitions,
                 start,
+                tag,
                 RecordFilter.of(query),
                 query.word("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),

@@ -196,12 +196,13 @@ final class RecordReading {
             out.writeEndArray();
             out.writeFieldName("next");
             Positions.write(out, next);
+            out.writeStringField("cursor", query.tag().appendTo(Positions.text(next)));
             out.writeNumberField("scannedBytes", scannedBytes);
             out.writeBooleanField("end", merge.atEnd());
             out.writeEndObject();
         });
         return next.size() == 1
-                ? answer.with("etag", "\"" + next.values().iterator().next() + "\"")
+                ? answer.with("etag", query.tag().etag(next.values().iterator().next()))
                 : answer;
     }
 }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Records: to read, to see whole, and to write. Thread-safe. */
 public final class RecordRoutes {
     private static final String RECORDS = "/v1/topics/{topic}/records";
-    private static final Pattern END = Pattern.compile("\"?([0-9]{1,18})\"?");
+    private static final Pattern END = Pattern.compile("\"?([0-9]{1,18}(?:@[A-Za-z0-9_-]{22})?)\"?");
     private static final int METADATA_VERSION = 12;
     /** Each may take some MiB. */
     private static final int MAX_READINGS = 4;
@@ -47,26 +47,31 @@ public final class RecordRoutes {
     private CompletableFuture<Answer> read(Call call) {
         TopicImage topic = cluster.topic(call);
         RecordSource source = new RecordSource(call.client(), topic);
+        TopicTag tag = TopicTag.of(topic, cluster.image());
         boolean follows = call.request().method().equals("GET")
                 && call.request()
                         .header(HttpHeaderNames.ACCEPT)
                         .filter(types -> types.contains("text/event-stream"))
                         .isPresent();
         if (!follows) {
-            RecordQuery query = RecordQuery.of(call.query(), topic, Optional.empty());
+            if (tag.isStale(call.query().text("from", ""))) {
+                throw new Refusal(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
+            }
+            RecordQuery query = RecordQuery.of(call.query(), topic, tag, Optional.empty());
             return readings.take(() -> RecordReading.read(source, query));
         }
         Optional<String> last =
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
         boolean all = call.query().text("partition", "").isEmpty();
-        return Following.begin(
-                source,
-                RecordQuery.of(call.query(), topic, last),
-                () -> all
-                        && cluster.image()
-                                .topic(topic.id())
-                                .filter(now -> now.partitionCount() != topic.partitionCount())
-                                .isPresent());
+        return Following.begin(source, RecordQuery.of(call.query(), topic, tag, last), () -> cluster.image()
+                .topic(topic.id())
+                .map(now -> all && now.partitionCount() != topic.partitionCount())
+                .orElse(true));
+    }
+
+    private static String recreated(String topic) {
+        return "the position belongs to a deleted topic, not to the current topic " + topic
+                + "; read it from the beginning";
     }
 
     // ---- one record
@@ -119,25 +124,39 @@ public final class RecordRoutes {
     // ---- writing
 
     private CompletableFuture<Answer> write(Call call) {
-        OptionalLong onlyAt = condition(call);
+        Optional<String> condition = condition(call);
+        OptionalLong onlyAt = condition.stream()
+                .map(TopicTag::strip)
+                .mapToLong(Long::parseLong)
+                .findFirst();
         List<NewRecord> records = NewRecord.of(call.body(), System.currentTimeMillis());
         String name = call.path("topic");
         Optional<TopicImage> topic = cluster.topic(call, name);
+        if (topic.isEmpty() && condition.filter(TopicTag::hasTopicId).isPresent()) {
+            throw RecordWriting.preconditionFailed(
+                    "topic " + name + " was deleted; use If-Match: \"0\" to create it again", 0, "\"0\"");
+        }
         return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
-                .thenCompose(to -> RecordWriting.write(call.client(), writers, to, records, onlyAt));
+                .thenCompose(to -> {
+                    TopicTag tag = TopicTag.of(to, cluster.image());
+                    RecordWriting writing = RecordWriting.of(call.client(), writers, to, tag, records, onlyAt);
+                    return condition.filter(tag::isStale).isPresent()
+                            ? writing.reject(recreated(name))
+                            : writing.write();
+                });
     }
 
-    /** The end that a partition must have, as {@code ETag} tells it. */
-    private static OptionalLong condition(Call call) {
+    /** Returns the unquoted value of {@code If-Match}: the required end offset, optionally with a topic id. */
+    private static Optional<String> condition(Call call) {
         Optional<String> tag = call.request().header(HttpHeaderNames.IF_MATCH);
         if (tag.isEmpty()) {
-            return OptionalLong.empty();
+            return Optional.empty();
         }
         Matcher end = END.matcher(tag.get().trim());
         if (!end.matches()) {
             throw Refusal.invalid("If-Match: " + tag.get() + " is not the end of a partition, such as \"17\"");
         }
-        return OptionalLong.of(Long.parseLong(end.group(1)));
+        return Optional.of(end.group(1));
     }
 
     /** The first record makes its topic, where Kafka's producers may do so too. */

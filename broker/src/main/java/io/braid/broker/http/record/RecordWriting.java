@@ -40,6 +40,7 @@ final class RecordWriting {
     private final Client client;
     private final Writers writers;
     private final TopicImage topic;
+    private final TopicTag tag;
     private final OptionalLong onlyAt;
     private final List<Written> records = new ArrayList<>();
 
@@ -59,17 +60,23 @@ final class RecordWriting {
         }
     }
 
-    private RecordWriting(Client client, Writers writers, TopicImage topic, OptionalLong onlyAt) {
+    private RecordWriting(Client client, Writers writers, TopicImage topic, TopicTag tag, OptionalLong onlyAt) {
         this.client = client;
         this.writers = writers;
         this.topic = topic;
+        this.tag = tag;
         this.onlyAt = onlyAt;
     }
 
     /** @param onlyAt where their only partition has to end; anything else is refused */
-    static CompletableFuture<Answer> write(
-            Client client, Writers writers, TopicImage topic, List<NewRecord> records, OptionalLong onlyAt) {
-        RecordWriting writing = new RecordWriting(client, writers, topic, onlyAt);
+    static RecordWriting of(
+            Client client,
+            Writers writers,
+            TopicImage topic,
+            TopicTag tag,
+            List<NewRecord> records,
+            OptionalLong onlyAt) {
+        RecordWriting writing = new RecordWriting(client, writers, topic, tag, onlyAt);
         int withoutKey = ThreadLocalRandom.current().nextInt(topic.partitionCount());
         for (NewRecord record : records) {
             writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
@@ -78,7 +85,22 @@ final class RecordWriting {
             throw Refusal.invalid(
                     "If-Match is about the end of one partition: give all records the same partition or key");
         }
-        return writing.writeFrom(0).thenApply(done -> writing.answer());
+        return writing;
+    }
+
+    CompletableFuture<Answer> write() {
+        return writeFrom(0).thenApply(done -> answer());
+    }
+
+    /** Fails the condition without writing, and reports the partition's current end offset. */
+    CompletableFuture<Answer> reject(String reason) {
+        int partition = records.get(0).partition;
+        return new RecordSource(client, topic)
+                .offsets(List.of(partition), RecordSource.LATEST)
+                .thenApply(ends -> {
+                    long end = ends.get(partition);
+                    throw preconditionFailed(reason, end, tag.etag(end));
+                });
     }
 
     /** As Kafka's producers choose it. */
@@ -174,13 +196,16 @@ final class RecordWriting {
     }
 
     private Refusal elsewhere(int partition, long end) {
-        return new Refusal(
-                        HttpResponseStatus.PRECONDITION_FAILED,
-                        "PRECONDITION_FAILED",
-                        "partition " + partition + " of " + topic.name() + " ends at " + end + ", not at "
-                                + onlyAt.getAsLong())
+        return preconditionFailed(
+                "partition " + partition + " of " + topic.name() + " ends at " + end + ", not at " + onlyAt.getAsLong(),
+                end,
+                tag.etag(end));
+    }
+
+    static Refusal preconditionFailed(String message, long end, String etag) {
+        return new Refusal(HttpResponseStatus.PRECONDITION_FAILED, "PRECONDITION_FAILED", message)
                 .and("end", end)
-                .with("etag", "\"" + end + "\"");
+                .with("etag", etag);
     }
 
     private boolean isOnePartition() {
@@ -210,7 +235,7 @@ final class RecordWriting {
             out.writeEndObject();
         });
         return refusal.isEmpty() && isOnePartition()
-                ? answer.with("etag", "\"" + (records.get(records.size() - 1).offset + 1) + "\"")
+                ? answer.with("etag", tag.etag(records.get(records.size() - 1).offset + 1))
                 : answer;
     }
 

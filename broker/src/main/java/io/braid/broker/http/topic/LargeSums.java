@@ -4,6 +4,7 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.TopicPlace;
 import io.braid.protocol.page.TopicSum;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -32,8 +34,9 @@ final class LargeSums {
      *
      * @param prefix of the names
      * @param end before which it ends; {@link TopicPlace#START} for all
+     * @param topicId of a single topic, so that a later topic with the same name does not get its sum; zero for a prefix
      */
-    private record Subject(String prefix, TopicPlace from, TopicPlace end) {}
+    private record Subject(String prefix, TopicPlace from, TopicPlace end, Uuid topicId) {}
 
     private record Known(TopicSum sum, long atNs) {}
 
@@ -55,11 +58,12 @@ final class LargeSums {
 
     /** All topics whose names begin so; the client must be allowed to see them all. */
     Optional<TopicSum> below(Client client, String prefix) {
-        return of(client, new Subject(prefix, TopicPlace.START, TopicPlace.START));
+        return of(client, new Subject(prefix, TopicPlace.START, TopicPlace.START, Uuid.ZERO_UUID));
     }
 
     Optional<TopicSum> ofTopic(Client client, String name) {
-        return of(client, new Subject(name, new TopicPlace(name, 0), new TopicPlace(name + '\0', 0)));
+        Uuid topicId = cluster.image().topic(name).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
+        return of(client, new Subject(name, new TopicPlace(name, 0), new TopicPlace(name + '\0', 0), topicId));
     }
 
     private synchronized Optional<TopicSum> of(Client client, Subject subject) {

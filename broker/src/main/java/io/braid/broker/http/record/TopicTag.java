@@ -1,0 +1,45 @@
+package io.braid.broker.http.record;
+
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the same name. The id follows the
+ * offsets: {@code 0:17,3:5@Xc0VbAq3TlWb8yFhJ1n5Zg}. A position without an id is valid for any topic. Immutable.
+ *
+ * @param topicId of the topic that currently has the name
+ * @param enabled whether responses include the id; false while the cluster may contain nodes that cannot parse it
+ */
+record TopicTag(String topicId, boolean enabled) {
+    private static final Pattern TAGGED = Pattern.compile("(.*)@([A-Za-z0-9_-]{22})");
+
+    static TopicTag of(TopicImage topic, ClusterImage image) {
+        return new TopicTag(topic.id().toString(), image.metadataVersion() > MetadataVersion.PREFIXES);
+    }
+
+    /** Returns a position without its topic id. */
+    static String strip(String position) {
+        Matcher tagged = TAGGED.matcher(position);
+        return tagged.matches() ? tagged.group(1) : position;
+    }
+
+    static boolean hasTopicId(String position) {
+        return TAGGED.matcher(position).matches();
+    }
+
+    /** Whether a position names a different topic id. */
+    boolean isStale(String position) {
+        return hasTopicId(position) && !position.endsWith(topicId);
+    }
+
+    String appendTo(String offsets) {
+        return enabled ? offsets + "@" + topicId : offsets;
+    }
+
+    String etag(long offset) {
+        return "\"" + appendTo(Long.toString(offset)) + "\"";
+    }
+}
