@@ -36,7 +36,7 @@ export const Partitions = component(({ topic, query: { all, after } }) => {
               keyOf: ({ partition }) => partition,
               columns: [
                 { title: 'Partition', cell: ({ partition }) => a({ href: records(partition) }, partition) },
-                { title: 'Records', kind: 'number', cell: ({ start, end }) => count(end - start) },
+                { title: 'Records', kind: 'number', cell: (row) => count(row.records) },
                 { title: 'First offset', kind: 'number wide', cell: ({ partition, start }) => a({ href: records(partition, start) }, count(start)) },
                 { title: 'End offset', kind: 'number', cell: ({ end }) => count(end) },
                 { title: 'Size', kind: 'number wide', cell: ({ bytes: size }) => bytes(size) },

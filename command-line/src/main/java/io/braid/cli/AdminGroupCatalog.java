@@ -69,6 +69,7 @@ final class AdminGroupCatalog implements GroupCatalog {
                     row.partition(),
                     Optional.ofNullable(row.committed()),
                     Optional.ofNullable(row.end()),
+                    Optional.ofNullable(row.lag()),
                     Optional.ofNullable(row.member()).map(AdminGroupCatalog::member)));
         }
         visitor.onEnd();

@@ -51,6 +51,13 @@ final class ConsumerSource implements RecordSource {
     }
 
     @Override
+    public Map<TopicPartition, Long> rewindInViews(Map<TopicPartition, Long> offsets, long records) {
+        try (ClusterClient cluster = ClusterClient.open(config.client())) {
+            return ViewShifts.shift(cluster, config.isolation(), offsets, -records);
+        }
+    }
+
+    @Override
     public void seek(TopicPartition partition, long offset) {
         consumer.seek(partition, offset);
     }

@@ -17,11 +17,12 @@ interface GroupCatalog extends AutoCloseable {
     record Summary(String id, String type, String state, String assignor, int coordinator, int members, long lag) {}
 
     /** A partition that a member has or an offset is committed for; what is not known is empty. */
-    record Partition(TopicPartition name, Optional<Long> committed, Optional<Long> end, Optional<GroupMember> member) {
-        Optional<Long> lag() {
-            return committed.flatMap(from -> end.map(to -> Math.max(0, to - from)));
-        }
-    }
+    record Partition(
+            TopicPartition name,
+            Optional<Long> committed,
+            Optional<Long> end,
+            Optional<Long> lag,
+            Optional<GroupMember> member) {}
 
     /** Hears of one group. */
     interface Visitor {

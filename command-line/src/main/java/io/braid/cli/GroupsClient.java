@@ -78,10 +78,19 @@ final class GroupsClient implements AutoCloseable {
      * @param at as {@link OffsetLookup#of} takes it
      */
     Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, long at) {
+        return logs().of(partitions, at, (partition, failure) -> onFailure(partition.toString(), failure));
+    }
+
+    /** See {@link OffsetLookup#shiftInViews}. */
+    Map<TopicPartition, Long> shiftInViews(Map<TopicPartition, Long> offsets, long records) {
+        return logs().shiftInViews(offsets, records);
+    }
+
+    private OffsetLookup logs() {
         if (logs == null) {
             logs = OffsetLookup.open(options, admin);
         }
-        return logs.of(partitions, at, (partition, failure) -> onFailure(partition.toString(), failure));
+        return logs;
     }
 
     void onFailure(String what, Throwable error) {

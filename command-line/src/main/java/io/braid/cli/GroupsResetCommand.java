@@ -108,10 +108,13 @@ final class GroupsResetCommand implements Callable<Integer> {
         Map<TopicPartition, Long> begin = client.offsets(partitions, OffsetLookup.EARLIEST);
         Map<TopicPartition, Long> end = client.offsets(partitions, OffsetLookup.LATEST);
         Map<TopicPartition, Long> timed = timeMs.isEmpty() ? Map.of() : client.offsets(partitions, timeMs.get());
+        Map<TopicPartition, Long> inViews = shiftInViews(client, committed, end);
         Map<TopicPartition, OffsetAndMetadata> plan = new HashMap<>();
         for (TopicPartition tp : partitions) {
             if (begin.containsKey(tp) && end.containsKey(tp)) {
-                long wanted = wanted(begin.get(tp), end.get(tp), committed.get(tp), timed.get(tp));
+                long wanted = inViews.containsKey(tp)
+                        ? inViews.get(tp)
+                        : wanted(begin.get(tp), end.get(tp), committed.get(tp), timed.get(tp));
                 plan.put(tp, new OffsetAndMetadata(Math.max(begin.get(tp), Math.min(end.get(tp), wanted))));
             }
         }
@@ -123,6 +126,20 @@ final class GroupsResetCommand implements Callable<Integer> {
                 print(tp, committed.get(tp), plan.get(tp).offset());
             }
         }
+    }
+
+    /** Resolves a target that counts records for the partitions of views, whose offsets have gaps. */
+    private Map<TopicPartition, Long> shiftInViews(
+            GroupsClient client, Map<TopicPartition, Long> committed, Map<TopicPartition, Long> end) {
+        if (target.shift.isPresent()) {
+            Map<TopicPartition, Long> from = new HashMap<>(end);
+            from.replaceAll(committed::getOrDefault);
+            return client.shiftInViews(from, target.shift.get());
+        }
+        return target.offset
+                .filter(to -> to.kind() == StartOffset.Kind.FROM_END)
+                .map(to -> client.shiftInViews(end, -to.value()))
+                .orElse(Map.of());
     }
 
     private long wanted(long begin, long end, Long committed, Long timed) {

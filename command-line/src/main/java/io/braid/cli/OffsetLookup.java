@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.Errors;
@@ -83,6 +84,11 @@ final class OffsetLookup implements AutoCloseable {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         consumer.offsetsForTimes(times).forEach((partition, found) -> offsets.put(partition, found.offset()));
         return offsets;
+    }
+
+    /** Moves offsets by a number of records, for partitions of views only. Kafka's client cannot do that, so the result is empty if it is used. */
+    Map<TopicPartition, Long> shiftInViews(Map<TopicPartition, Long> offsets, long records) {
+        return admin == null ? ViewShifts.shift(cluster, IsolationLevel.READ_UNCOMMITTED, offsets, records) : Map.of();
     }
 
     /** The client would wait for topics that do not exist. */

@@ -136,6 +136,7 @@ final class PagedGroupCatalog implements GroupCatalog {
                         new TopicPartition(topic.name(), one.number()),
                         known(one.committed()),
                         known(one.end()),
+                        one.committed() == NONE || one.end() == NONE ? Optional.empty() : Optional.of(one.lag()),
                         one.member() == NONE
                                 ? Optional.empty()
                                 : Optional.of(page.members().get(one.member()))));

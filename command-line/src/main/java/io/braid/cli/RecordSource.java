@@ -18,6 +18,11 @@ interface RecordSource extends AutoCloseable {
 
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
 
+    /** Returns the offsets that are a number of records before the given ones, for partitions of views only. */
+    default Map<TopicPartition, Long> rewindInViews(Map<TopicPartition, Long> offsets, long records) {
+        return Map.of();
+    }
+
     void seek(TopicPartition partition, long offset);
 
     /** What there is, or comes within the time. */

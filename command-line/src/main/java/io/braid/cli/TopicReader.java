@@ -4,6 +4,7 @@ import io.braid.client.consumer.ConsumerRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,6 +34,7 @@ final class TopicReader {
     private int[] partitions = {}; // ascending
     private long[] next = {}; // the offset to be read next, of each
     private long[] ends = {}; // where each ended when that was last looked at
+    private boolean mayBeView;
     private long left; // records to print
 
     /** @param progress hears of partitions that were looked at, and is closed before records are printed */
@@ -65,6 +67,7 @@ final class TopicReader {
         ends = new long[partitions.length];
         start = from;
         lookedAt = 0;
+        mayBeView = true;
         while (lookedAt < partitions.length && (partitions.length <= AT_ONCE || start.mayBeOutside())) {
             lookAtMore();
         }
@@ -81,7 +84,23 @@ final class TopicReader {
         for (int i = from; i < lookedAt; i++) {
             next[i] = start(i, beginnings.getOrDefault(some.get(i - from), 0L));
         }
+        if (start.kind() == StartOffset.Kind.FROM_END && mayBeView) {
+            rewindInView(from, some);
+        }
         progress.add(some.size());
+    }
+
+    /** A view's offsets have gaps, so subtracting from the end offset does not count its records. */
+    private void rewindInView(int from, List<TopicPartition> some) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (int i = 0; i < some.size(); i++) {
+            offsets.put(some.get(i), ends[from + i]);
+        }
+        Map<TopicPartition, Long> rewound = source.rewindInViews(offsets, start.value());
+        mayBeView = !rewound.isEmpty();
+        for (int i = 0; i < some.size(); i++) {
+            next[from + i] = rewound.getOrDefault(some.get(i), next[from + i]);
+        }
     }
 
     private long start(int index, long beginning) {

@@ -79,6 +79,39 @@ class ManyPartitionsCommandsTest {
     }
 
     @Test
+    void lagTailsAndShiftsOfAViewCountItsOwnRecords(@TempDir Path data) throws Exception {
+        try (TestNode node = TestNode.start(data, "shards.per.pool", "1");
+                var producer = node.producer()) {
+            done(node, "topics", "create", "devices", "--view-of", "devices.");
+            for (int i = 0; i < 6; i++) {
+                var unused = producer.send(new ProducerRecord<>("devices.1", new byte[] {(byte) ('a' + i)}));
+                if (i % 2 == 1) {
+                    producer.flush();
+                    IntStream.range(0, 300)
+                            .mapToObj(n -> producer.send(new ProducerRecord<>("other", new byte[1])))
+                            .toList()
+                            .get(299)
+                            .get();
+                }
+            }
+
+            assertThat(done(node, "consume", "devices", "--offset", "-3", "--exit-at-end"))
+                    .isEqualTo("d\ne\nf\n");
+            assertThat(done(node, "consume", "devices", "--offset", "-9", "--exit-at-end")
+                            .lines())
+                    .hasSize(6);
+            String[][] steps = {{"--to=-5", "5"}, {"--shift=2", "3"}, {"--shift=-1", "4"}, {"--shift=9", "0"}};
+            for (String[] step : steps) {
+                done(node, "groups", "reset", "g", "--topic", "devices", step[0]);
+                assertThat(done(node, "groups", "describe", "g").lines().filter(line -> line.contains("lag=")))
+                        .as(step[0])
+                        .hasSize(2)
+                        .allMatch(line -> line.matches(".*lag=" + step[1] + "\\b.*"));
+            }
+        }
+    }
+
+    @Test
     void aPrefixStandsForAllTopicsThatBeginWithIt(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             List<String> create =

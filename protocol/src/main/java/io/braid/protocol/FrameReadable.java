@@ -108,7 +108,7 @@ public class FrameReadable implements Readable {
     @Override
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
         checkLength(size, buffer.limit());
-        if (tag == AppendCondition.TAG && size == Long.BYTES) {
+        if ((tag == AppendCondition.TAG && size == Long.BYTES) || ViewQuery.isField(tag, size)) {
             List<RawTaggedField> kept = fields == null ? new ArrayList<>(1) : fields;
             kept.add(new RawTaggedField(tag, readArray(size)));
             return kept;

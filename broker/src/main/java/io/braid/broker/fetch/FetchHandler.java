@@ -301,7 +301,7 @@ public final class FetchHandler implements ApiHandler {
                 .setPreferredReadReplica(p.preferredReplica())
                 .setRecords(p.takeRecords());
         if (p.error() == Errors.NONE) {
-            data.setHighWatermark(p.snapshot().highWatermark())
+            data.setHighWatermark(p.highWatermark())
                     .setLastStableOffset(p.lastStableOffset())
                     .setLogStartOffset(p.snapshot().logStartOffset());
         }

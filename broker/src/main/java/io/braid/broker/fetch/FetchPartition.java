@@ -3,6 +3,7 @@ package io.braid.broker.fetch;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.view.ViewReader;
+import io.braid.broker.view.ViewedLog;
 import io.braid.log.read.EpochEnd;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
@@ -246,9 +247,31 @@ final class FetchPartition implements FetchInterest {
         return endOffset;
     }
 
+    /** Lowers the end offset from the shard's high watermark to the view's, if the topic is a view. May block. */
+    void findEndOfView() throws IOException {
+        if (view != null && hasDataToRead() && snapshot.view().orElseThrow() instanceof ViewedLog log) {
+            endOffset = log.highWatermark(snapshot.highWatermark());
+        }
+    }
+
+    /** Whether this is a view whose shard has entries after the client's position. */
+    boolean isBehindShard() {
+        return view != null && error == Errors.NONE && fetchOffset < snapshot.highWatermark();
+    }
+
+    /** The high watermark to report. A client may be positioned after a view's last record; its lag must not become negative. */
+    long highWatermark() {
+        return view == null
+                ? snapshot.highWatermark()
+                : Math.min(snapshot.highWatermark(), Math.max(endOffset, fetchOffset));
+    }
+
     /** First offset that readers of committed transactions may not see. */
     long lastStableOffset() {
-        return view != null && view.isHeld() && hasDataToRead() ? view.passedTo() : snapshot.lastStableOffset();
+        if (view == null) {
+            return snapshot.lastStableOffset();
+        }
+        return view.isHeld() && hasDataToRead() ? view.stableEnd() : highWatermark();
     }
 
     /** Whether the client has to be told which of the records are of aborted transactions. */
@@ -298,14 +321,14 @@ final class FetchPartition implements FetchInterest {
     boolean hasNews() {
         return error != Errors.NONE
                 || isSentElsewhere()
-                || snapshot.highWatermark() != sentHighWatermark
+                || highWatermark() != sentHighWatermark
                 || lastStableOffset() != sentLastStable
                 || snapshot.logStartOffset() != sentLogStart;
     }
 
     void told() {
         if (snapshot != null && error == Errors.NONE) {
-            sentHighWatermark = snapshot.highWatermark();
+            sentHighWatermark = highWatermark();
             sentLastStable = lastStableOffset();
             sentLogStart = snapshot.logStartOffset();
         } else {

@@ -50,7 +50,7 @@ final class FetchReading {
             int maxBytes,
             ByteBufAllocator allocator,
             FetchBudget budget) {
-        partitions.forEach(FetchReading::compareEpochs);
+        partitions.forEach(FetchReading::prepare);
         long bytes = read(partitions, maxBytes, allocator, budget);
         boolean full = bytes == 0
                 ? partitions.stream().anyMatch(FetchPartition::passesOver)
@@ -58,9 +58,10 @@ final class FetchReading {
         return new Found(bytes, full);
     }
 
-    private static void compareEpochs(FetchPartition p) {
+    private static void prepare(FetchPartition p) {
         try {
             p.compareEpochs();
+            p.findEndOfView();
         } catch (SegmentGoneException e) {
             p.fail(Errors.OFFSET_NOT_AVAILABLE); // retention was faster; the client asks again
         } catch (IOException e) {

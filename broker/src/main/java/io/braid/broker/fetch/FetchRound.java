@@ -308,7 +308,7 @@ final class FetchRound {
             long leftNs = Math.max(0, deadlineNs - System.nanoTime());
             timer = eventLoop.schedule(this::expire, leftNs, TimeUnit.NANOSECONDS);
         }
-        if (candidates.stream().anyMatch(p -> p.view() != null && p.hasDataToRead())) {
+        if (candidates.stream().anyMatch(FetchPartition::isBehindShard)) {
             awaitAfterPause(bytes);
         } else {
             session.await(bytes, this::look);

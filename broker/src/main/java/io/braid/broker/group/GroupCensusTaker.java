@@ -8,6 +8,7 @@ import io.braid.broker.group.GroupCensus.Lag;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
 import io.braid.broker.replication.message.HighWatermarksResponse;
+import io.braid.broker.replication.message.PartitionEnd;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -53,9 +54,9 @@ final class GroupCensusTaker {
             this.topic = topic;
         }
 
-        synchronized void add(long highWatermark, long committed) {
-            whole &= highWatermark != HighWatermarksResponse.UNKNOWN;
-            records += Math.max(0, highWatermark - committed);
+        synchronized void add(PartitionEnd end, long committed) {
+            whole &= end.highWatermark() != HighWatermarksResponse.UNKNOWN;
+            records += end.lag(committed);
         }
 
         synchronized void unknown() {
@@ -68,9 +69,9 @@ final class GroupCensusTaker {
     }
 
     /** A committed offset and the sum that it counts for. */
-    private record Asked(Committed committed, Sum sum) {
+    private record Asked(TopicImage topic, Committed committed, Sum sum) {
         Partition partition() {
-            return new Partition(committed.topicId(), committed.partition());
+            return Partition.forLag(topic, committed.partition(), committed.offset());
         }
     }
 
@@ -99,7 +100,8 @@ final class GroupCensusTaker {
                 if (leader == ShardImage.NO_LEADER) {
                     sum.unknown();
                 } else {
-                    byLeader.computeIfAbsent(leader, id -> new ArrayList<>()).add(new Asked(committed, sum));
+                    byLeader.computeIfAbsent(leader, id -> new ArrayList<>())
+                            .add(new Asked(topic.get(), committed, sum));
                 }
             }
         }

@@ -2,9 +2,11 @@ package io.braid.broker.offset;
 
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.security.Caller;
+import io.braid.broker.view.ViewedLog;
 import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.ReadableRecords;
+import io.braid.protocol.ViewQuery;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -38,6 +40,8 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_EPOCH = 4;
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
 
+    private record Wanted(long timestamp, Optional<ViewQuery> query) {}
+
     private final PartitionLookup lookup;
 
     public ListOffsetsHandler(PartitionLookup lookup) {
@@ -47,8 +51,8 @@ public final class ListOffsetsHandler implements ApiHandler {
     @Override
     public void handle(RequestContext ctx) {
         ListOffsetsRequestData request = (ListOffsetsRequestData) ctx.body();
-        List<PartitionLookup.Asked<Long>> asked = requestedPartitions(request, ctx.apiVersion());
-        List<PartitionLookup.Asked<Long>> sound =
+        List<PartitionLookup.Asked<Wanted>> asked = requestedPartitions(request, ctx.apiVersion());
+        List<PartitionLookup.Asked<Wanted>> sound =
                 asked.stream().filter(a -> a.error == Errors.NONE).toList();
         lookup.look(
                 sound,
@@ -58,13 +62,16 @@ public final class ListOffsetsHandler implements ApiHandler {
     }
 
     /** Returns one entry per partition, with an error if the request repeats the partition or its timestamp is unsupported. */
-    private static List<PartitionLookup.Asked<Long>> requestedPartitions(
+    private static List<PartitionLookup.Asked<Wanted>> requestedPartitions(
             ListOffsetsRequestData request, short version) {
-        Map<TopicPartition, PartitionLookup.Asked<Long>> requested = new LinkedHashMap<>();
+        Map<TopicPartition, PartitionLookup.Asked<Wanted>> requested = new LinkedHashMap<>();
         for (ListOffsetsRequestData.ListOffsetsTopic topic : request.topics()) {
             for (ListOffsetsRequestData.ListOffsetsPartition p : topic.partitions()) {
-                PartitionLookup.Asked<Long> one = new PartitionLookup.Asked<>(
-                        topic.name(), p.partitionIndex(), p.currentLeaderEpoch(), p.timestamp());
+                PartitionLookup.Asked<Wanted> one = new PartitionLookup.Asked<>(
+                        topic.name(),
+                        p.partitionIndex(),
+                        p.currentLeaderEpoch(),
+                        new Wanted(p.timestamp(), ViewQuery.of(p)));
                 if (requested.put(new TopicPartition(topic.name(), p.partitionIndex()), one) != null) {
                     one.error = Errors.INVALID_REQUEST;
                 } else if (p.timestamp() < lowestTimestamp(version)) {
@@ -94,10 +101,10 @@ public final class ListOffsetsHandler implements ApiHandler {
     }
 
     private static ListOffsetsResponseData answer(
-            List<PartitionLookup.Asked<Long>> asked, boolean committed, short version) {
+            List<PartitionLookup.Asked<Wanted>> asked, boolean committed, short version) {
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         ListOffsetsResponseData.ListOffsetsTopicResponse topic = null;
-        for (PartitionLookup.Asked<Long> a : asked) {
+        for (PartitionLookup.Asked<Wanted> a : asked) {
             if (topic == null || !topic.name().equals(a.topic)) {
                 topic = new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(a.topic);
                 response.topics().add(topic);
@@ -108,13 +115,20 @@ public final class ListOffsetsHandler implements ApiHandler {
     }
 
     private static ListOffsetsResponseData.ListOffsetsPartitionResponse partition(
-            PartitionLookup.Asked<Long> a, boolean committed, short version) {
+            PartitionLookup.Asked<Wanted> a, boolean committed, short version) {
+        ListOffsetsResponseData.ListOffsetsPartitionResponse response =
+                new ListOffsetsResponseData.ListOffsetsPartitionResponse();
         OffsetAndTimestamp found = UNKNOWN;
         if (a.error == Errors.NONE) {
             try {
                 found = find(a, committed);
-                if (found.equals(UNKNOWN) && !a.snapshot.settled() && !isTiered(a.request)) {
+                if (found.equals(UNKNOWN) && !a.snapshot.settled() && !isTiered(a.request.timestamp())) {
                     a.error = Errors.OFFSET_NOT_AVAILABLE; // it may be among what is not known to be committed yet
+                } else if (a.request.timestamp() == LATEST
+                        && a.request.query().isPresent()
+                        && a.snapshot.view().orElse(null) instanceof ViewedLog log) {
+                    long offset = query(log, a.request.query().get(), found.offset(), committed, response);
+                    found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
             } catch (SegmentGoneException e) {
                 a.error = Errors.OFFSET_NOT_AVAILABLE; // retention was faster; the client asks again
@@ -123,16 +137,32 @@ public final class ListOffsetsHandler implements ApiHandler {
                 a.error = Errors.KAFKA_STORAGE_ERROR;
             }
         }
-        return new ListOffsetsResponseData.ListOffsetsPartitionResponse()
-                .setPartitionIndex(a.partition)
+        return response.setPartitionIndex(a.partition)
                 .setErrorCode(a.error.code())
                 .setOffset(found.offset())
                 .setTimestamp(found.timestampMs())
                 .setLeaderEpoch(version >= FIRST_VERSION_WITH_EPOCH ? found.leaderEpoch() : NO_EPOCH);
     }
 
-    private static OffsetAndTimestamp find(PartitionLookup.Asked<Long> a, boolean committed) throws IOException {
-        long what = a.request;
+    /** Adds the number of records to the response, and returns the offset to report. */
+    private static long query(
+            ViewedLog log,
+            ViewQuery query,
+            long end,
+            boolean committed,
+            ListOffsetsResponseData.ListOffsetsPartitionResponse response)
+            throws IOException {
+        if (query.kind() == ViewQuery.Kind.COUNT) {
+            ViewQuery.addRecords(response, log.count(query.offset(), end));
+            return end;
+        }
+        ViewedLog.Shifted shifted = log.shift(query.offset(), query.records(), end, committed);
+        ViewQuery.addRecords(response, shifted.records());
+        return shifted.offset();
+    }
+
+    private static OffsetAndTimestamp find(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
+        long what = a.request.timestamp();
         if (what == LATEST) {
             // A new leader may not know yet what clients have seen (KIP-207).
             return !a.snapshot.settled()
@@ -156,11 +186,17 @@ public final class ListOffsetsHandler implements ApiHandler {
         return found.orElse(UNKNOWN);
     }
 
-    private static long end(PartitionLookup.Asked<Long> a, boolean committed) throws IOException {
-        return committed ? a.snapshot.stableOffset() : a.snapshot.highWatermark();
+    private static long end(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
+        if (committed) {
+            return a.snapshot.stableOffset();
+        }
+        long highWatermark = a.snapshot.highWatermark();
+        return a.snapshot.view().orElse(null) instanceof ViewedLog log
+                ? log.highWatermark(highWatermark)
+                : highWatermark;
     }
 
-    private static int epochAtStart(PartitionLookup.Asked<Long> a) throws IOException {
+    private static int epochAtStart(PartitionLookup.Asked<Wanted> a) throws IOException {
         if (a.snapshot.view().isEmpty()) {
             return a.snapshot.leaderEpoch();
         }

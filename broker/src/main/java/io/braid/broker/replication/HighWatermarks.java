@@ -1,6 +1,7 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
+import io.braid.broker.replication.message.PartitionEnd;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,8 +11,8 @@ public interface HighWatermarks {
     /**
      * Asks a broker for high watermarks of partitions that it leads.
      *
-     * @return one for each partition, in order, or {@link io.braid.broker.replication.message.HighWatermarksResponse#UNKNOWN}; fails
+     * @return one for each partition, in order, or {@link PartitionEnd#UNKNOWN}; fails
      *     with an IOException or a TimeoutException when the broker is not reached
      */
-    CompletableFuture<List<Long>> ask(int brokerId, List<Partition> partitions);
+    CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions);
 }

@@ -3,6 +3,7 @@ package io.braid.broker.replication;
 import io.braid.broker.replication.message.HighWatermarksRequest;
 import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
 import io.braid.broker.replication.message.HighWatermarksResponse;
+import io.braid.broker.replication.message.PartitionEnd;
 import io.braid.broker.replication.message.ReplicationApis;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
@@ -36,7 +37,7 @@ public final class PeerHighWatermarks implements HighWatermarks {
     }
 
     @Override
-    public CompletableFuture<List<Long>> ask(int brokerId, List<Partition> partitions) {
+    public CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions) {
         ClusterImage image = membership.image();
         Optional<Endpoint> at = image.broker(brokerId).flatMap(broker -> broker.endpoint(ReplicationApis.LISTENER));
         if (at.isEmpty()) {
@@ -52,7 +53,7 @@ public final class PeerHighWatermarks implements HighWatermarks {
                 .thenCompose(answer -> taken((HighWatermarksResponse) answer, partitions.size()));
     }
 
-    private static CompletableFuture<List<Long>> taken(HighWatermarksResponse answer, int count) {
+    private static CompletableFuture<List<PartitionEnd>> taken(HighWatermarksResponse answer, int count) {
         boolean whole = answer.error() == Errors.NONE && answer.highWatermarks().size() == count;
         return whole
                 ? CompletableFuture.completedFuture(answer.highWatermarks())

@@ -33,6 +33,9 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     private long startsTakenBelow;
 
+    private ViewMarks marks = new ViewMarks(0);
+    private int marksEpoch = -1;
+
     ShardReads(int shardId, SharedLog log, ShardReplica replica, FetchNotifier news) {
         this.shardId = shardId;
         this.log = log;
@@ -70,7 +73,8 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
                 entries,
                 log.epochs().copy(),
                 log.transactions().isEmpty(),
-                startsFrom(entries.offsets().lsn(fromOffset)));
+                startsFrom(entries.offsets().lsn(fromOffset)),
+                marks(entries));
         long committed = whole.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
         return new PartitionSnapshot(
                 Errors.NONE,
@@ -82,6 +86,16 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
                 replica.settled(),
                 true,
                 Optional.of(reading.apply(whole)));
+    }
+
+    /** Starts over in every leader epoch, because the log may have been truncated in between. */
+    private ViewMarks marks(EntryView entries) {
+        if (marksEpoch != replica.leaderEpoch()) {
+            marksEpoch = replica.leaderEpoch();
+            boolean started = log.epochs().latestEpoch() == marksEpoch;
+            marks = new ViewMarks(entries.offsets().of(started ? log.epochs().latestStartLsn() : entries.nextLsn()));
+        }
+        return marks;
     }
 
     /** What tells whether records from an LSN on count. */

@@ -11,8 +11,10 @@ import io.braid.log.table.EpochTable;
  * @param epochs where leader epochs begin
  * @param decided whether no transaction was open or had been aborted: then all that is committed to the log counts
  * @param starts records of partitions before these do not count
+ * @param marks the views' cached scan results; the only mutable component
  */
-public record WholeLog(int shardId, EntryView entries, EpochTable epochs, boolean decided, LogStarts starts) {
+public record WholeLog(
+        int shardId, EntryView entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
     public LogOffsets offsets() {
         return entries.offsets();
     }

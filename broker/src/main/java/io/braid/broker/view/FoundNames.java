@@ -22,6 +22,10 @@ final class FoundNames {
         lengths[i] = name.length();
     }
 
+    boolean exists(int i) {
+        return lengths[i] > 0;
+    }
+
     /** Whether there is such a topic, and its name begins so. */
     boolean beginsWith(int i, byte[] prefix) {
         if (lengths[i] == 0 || lengths[i] < prefix.length) {

@@ -60,6 +60,11 @@ final class ShownTopics implements LogOrderReader.Topics {
         return lastShown;
     }
 
+    /** Whether the topic of the last {@link #contains} call no longer exists. */
+    boolean isDeleted() {
+        return !lastIn.exists(lastAt);
+    }
+
     /** Has the headers name a partition of the topic that {@link #contains} has found last. */
     void tell(SourceHeaders headers, int partition) {
         lastIn.tell(lastAt, headers, partition);

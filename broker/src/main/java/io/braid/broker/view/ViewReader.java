@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.ViewMark;
 import io.braid.broker.shard.WholeLog;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -41,6 +42,9 @@ public final class ViewReader {
     private int epochPassed;
     private boolean unfinished;
     private boolean held;
+
+    /** The view's last stable offset, valid while {@link #held}. */
+    private long stableEnd;
 
     /**
      * For one partition of a view.
@@ -119,6 +123,11 @@ public final class ViewReader {
         return held;
     }
 
+    /** The last stable offset to report while {@link #isHeld}; never below the client's position. */
+    public long stableEnd() {
+        return stableEnd;
+    }
+
     /** From the offset where the client is, nothing is for it up to here. */
     public long passedTo() {
         return passedTo;
@@ -143,6 +152,11 @@ public final class ViewReader {
         if (passedTo >= endOffset) {
             return FetchedRecords.EMPTY;
         }
+        long gapEnd = Math.min(endOffset, mark(whole).gapEnd(passedTo));
+        if (gapEnd > passedTo) {
+            passedTo = gapEnd;
+            epochPassed = whole.epochAt(gapEnd - 1);
+        }
         ShownTopics topics = topics(whole);
         long records = Math.min(endOffset - passedTo, maxBytes / EXPECTED_RECORD_BYTES + 1);
         BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
@@ -151,6 +165,11 @@ public final class ViewReader {
             ViewPass pass = new ViewPass(packer, topics, whole.starts(), passedTo, transactions(whole), isAsStored());
             long next = readLog(whole, endOffset, topics, pass);
             long behind = pass.isStopped() ? pass.nextOffset() : next;
+            if (pass.isHeld()) {
+                // The client waits after the view's last stable record, not at the transaction, so that its lag is 0.
+                stableEnd = Math.max(fromOffset, ends(whole).stableBefore(behind));
+                behind = stableEnd;
+            }
             held = pass.isHeld();
             unfinished = behind < endOffset && !held;
             int epoch = whole.epochAt(behind - 1);
@@ -183,9 +202,27 @@ public final class ViewReader {
 
     /** Where readers of committed transactions have to stop now, before an offset that is committed. */
     long stableOffset(WholeLog whole, long committedOffset) throws IOException {
-        return whole.decided()
-                ? committedOffset
-                : new ViewTransactions(shards, whole).firstHeld(topics(whole), whole.offsets(), committedOffset);
+        ViewEnds ends = ends(whole);
+        long end = ends.highWatermark(committedOffset);
+        long firstHeld = whole.decided()
+                ? end
+                : new ViewTransactions(shards, whole).firstHeld(topics(whole), whole.offsets(), end);
+        return firstHeld < end ? ends.stableBefore(firstHeld) : ends.stableUpTo(end);
+    }
+
+    ViewEnds ends(WholeLog whole) {
+        return new ViewEnds(whole, mark(whole), () -> topics(whole), ViewScan.BUDGET_BYTES);
+    }
+
+    /** @param committedOnly whether to leave out the records of aborted and open transactions */
+    ViewCounts counts(WholeLog whole, boolean committedOnly) {
+        ViewTransactions transactions =
+                committedOnly && !whole.decided() ? new ViewTransactions(shards, whole) : null;
+        return new ViewCounts(whole, mark(whole), topics(whole), transactions, ViewScan.BUDGET_BYTES);
+    }
+
+    private ViewMark mark(WholeLog whole) {
+        return whole.marks().of(view.id());
     }
 
     private boolean isAsStored() {

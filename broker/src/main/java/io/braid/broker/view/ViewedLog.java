@@ -12,12 +12,43 @@ import java.util.Optional;
 
 /** A partition of a view: a shard's log as it was at one moment, as one client sees it. */
 public final class ViewedLog implements ReadableRecords {
+    /** The offset that a shift reached, and the number of records that it passed. */
+    public record Shifted(long offset, long records) {}
+
     private final ViewReader reader;
     private final WholeLog whole;
 
     ViewedLog(ViewReader reader, WholeLog whole) {
         this.reader = reader;
         this.whole = whole;
+    }
+
+    /** Returns the offset after the view's last record, given the shard's high watermark. May block. */
+    public long highWatermark(long shardHighWatermark) throws IOException {
+        return reader.ends(whole).highWatermark(shardHighWatermark);
+    }
+
+    /** Counts the view's records in a range, including those of aborted and open transactions. May block. */
+    public long count(long fromOffset, long endOffset) throws IOException {
+        long from = Math.max(fromOffset, logStartOffset());
+        return from >= endOffset ? 0 : reader.counts(whole, false).count(from, endOffset, System.nanoTime());
+    }
+
+    /**
+     * Moves an offset by a number of the view's records. Stops early at the log start, at the end offset, or when the scan budget is used up. May block.
+     *
+     * @param records negative values move backwards
+     * @param committed whether to leave out the records of aborted transactions
+     */
+    public Shifted shift(long offset, long records, long endOffset, boolean committed) throws IOException {
+        long from = Math.min(Math.max(offset, logStartOffset()), endOffset);
+        if (records == 0) {
+            return new Shifted(from, 0);
+        }
+        ViewCounts counts = reader.counts(whole, committed);
+        return records > 0
+                ? counts.forward(from, endOffset, records)
+                : counts.back(from, logStartOffset(), -Math.max(records, -Long.MAX_VALUE));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
+import io.braid.broker.replication.message.PartitionEnd;
 import io.braid.broker.replication.message.ReplicationApis;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
@@ -56,8 +57,9 @@ class ReplicationLinkTest {
                 LEADER,
                 leader,
                 (shard, found) -> {},
-                (broker, partitions) -> CompletableFuture.completedFuture(
-                        partitions.stream().map(of -> 100L + of.partition()).toList()),
+                (broker, partitions) -> CompletableFuture.completedFuture(partitions.stream()
+                        .map(of -> new PartitionEnd(100L + of.partition(), of.committed()))
+                        .toList()),
                 context -> context.close("no transactions here"),
                 context -> context.close("no clients here"),
                 leaderKnows,
@@ -128,7 +130,10 @@ class ReplicationLinkTest {
 
         assertThat(peers.ask(LEADER, List.of(new Partition(topic, 5), new Partition(topic, 2)))
                         .get())
-                .containsExactly(105L, 102L);
+                .containsExactly(PartitionEnd.at(105), PartitionEnd.at(102));
+        assertThat(peers.ask(LEADER, List.of(new Partition(topic, 5), new Partition(topic, 2, 7)))
+                        .get())
+                .containsExactly(PartitionEnd.at(105), new PartitionEnd(102, 7));
         assertThatThrownBy(() -> peers.ask(77, List.of(new Partition(topic, 5))).get())
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(IOException.class);

@@ -90,6 +90,26 @@ public final class EntryView {
         return offsets;
     }
 
+    /** Returns the span that contains an offset, or the first span if the offset is below it; empty at the end of the log. */
+    public Optional<SegmentSpan> spanFrom(long offset) {
+        long lsn = Math.max(offsets.lsn(offset), firstLsn());
+        if (lsn >= nextLsn) {
+            return Optional.empty();
+        }
+        Extent floor = segments.isEmpty() ? null : extent(segments.get(floor(lsn)));
+        boolean afterFloor = floor != null && floor.segment().firstLsn() <= lsn;
+        if (afterFloor && lsn < floor.endLsn()) {
+            return Optional.of(new SegmentSpan(floor, floor.segment().firstLsn(), floor.endLsn(), compacted, offsets));
+        }
+        long endLsn = from(lsn).map(next -> next.segment().firstLsn()).orElse(nextLsn);
+        return Optional.of(new SegmentSpan(null, afterFloor ? floor.endLsn() : firstLsn(), endLsn, compacted, offsets));
+    }
+
+    /** Returns the span that contains the offset before this one; empty at the start of the log. */
+    public Optional<SegmentSpan> spanBefore(long offset) {
+        return offset <= offsets.of(firstLsn()) ? Optional.empty() : spanFrom(offset - 1);
+    }
+
     /** The segment with an entry of the view. */
     Extent find(long lsn) throws IOException {
         return extent(segments.get(floor(lsn)));

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
@@ -146,10 +147,18 @@ public final class ByteReader {
 
     /** Skips the fields that newer versions may have put here. */
     public void skipTaggedFields() {
+        readTaggedFields(field -> {});
+    }
+
+    /** Passes the tagged field with tag 0, if present, to a reader, and skips the others. */
+    public void readTaggedFields(Consumer<ByteReader> firstTag) {
         int count = readLength();
         for (int i = 0; i < count; i++) {
-            readVarint();
+            int tag = readVarint();
             int length = readLength();
+            if (tag == 0) {
+                firstTag.accept(new ByteReader(bytes, position, length));
+            }
             position += length;
         }
     }

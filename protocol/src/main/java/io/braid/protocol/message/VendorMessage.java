@@ -26,6 +26,12 @@ public abstract class VendorMessage implements ApiMessage {
     /** Reads what {@link #encode} wrote into this message, which is new. */
     protected abstract void decode(ByteReader in);
 
+    /** Writes optional fields, which are sent as tagged field 0 so that older releases skip them. Writing nothing omits the tag. */
+    protected void encodeExtension(ByteWriter out) {}
+
+    /** Reads the fields of {@link #encodeExtension}. Called after {@link #decode}, and only if the tag is present. */
+    protected void decodeExtension(ByteReader in) {}
+
     @Override
     public final short apiKey() {
         return apiKey;
@@ -62,7 +68,16 @@ public abstract class VendorMessage implements ApiMessage {
         if (fields == null) {
             ByteWriter out = new ByteWriter();
             encode(out);
-            out.writeNoTaggedFields();
+            ByteWriter extension = new ByteWriter(Long.BYTES);
+            encodeExtension(extension);
+            if (extension.size() == 0) {
+                out.writeNoTaggedFields();
+            } else {
+                out.writeVarint(1);
+                out.writeVarint(0);
+                out.writeVarint(extension.size());
+                out.writeRaw(extension.toByteArray());
+            }
             fields = out.toByteArray();
             cache.cacheSerializedValue(this, fields);
         }
@@ -73,7 +88,7 @@ public abstract class VendorMessage implements ApiMessage {
     protected final void readFields(byte[] fields) {
         ByteReader in = new ByteReader(fields);
         decode(in);
-        in.skipTaggedFields();
+        in.readTaggedFields(this::decodeExtension);
         in.expectEnd();
     }
 

@@ -2,6 +2,7 @@ package io.braid.protocol.page;
 
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -28,10 +29,15 @@ public final class GroupPartitionsResponse extends PageResponse {
      * @param committed offset, or {@link #NONE}
      * @param end where consumers get to, or {@link #NONE}
      * @param member index in {@link #members}, or {@link #NONE}
+     * @param lag the number of unread records; 0 if it is unknown
      */
-    public record Partition(int number, long committed, long end, int member) {
-        /** Records that are not read yet; 0 where that is not known. */
-        public long lag() {
+    public record Partition(int number, long committed, long end, int member, long lag) {
+        /** A partition whose lag is the difference between its offsets, as in every topic except a view. */
+        public Partition(int number, long committed, long end, int member) {
+            this(number, committed, end, member, difference(committed, end));
+        }
+
+        private static long difference(long committed, long end) {
             return committed == NONE || end == NONE ? 0 : Math.max(0, end - committed);
         }
     }
@@ -105,5 +111,28 @@ public final class GroupPartitionsResponse extends PageResponse {
         members = in.readList(GroupMember::read);
         lag = in.readVarlong();
         next = TopicPlace.read(in);
+    }
+
+    /** Writes the lag of every partition if any lag differs from the difference between the offsets. */
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        List<Partition> all =
+                topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
+        if (all.stream().anyMatch(one -> one.lag() != Partition.difference(one.committed(), one.end()))) {
+            all.forEach(one -> out.writeVarlong(one.lag()));
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        List<Topic> counted = new ArrayList<>();
+        for (Topic topic : topics) {
+            List<Partition> partitions = new ArrayList<>();
+            for (Partition one : topic.partitions()) {
+                partitions.add(new Partition(one.number(), one.committed(), one.end(), one.member(), in.readVarlong()));
+            }
+            counted.add(new Topic(topic.name(), partitions));
+        }
+        topics = List.copyOf(counted);
     }
 }

@@ -8,6 +8,7 @@ import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.replication.message.HighWatermarksRequest;
+import io.braid.broker.replication.message.PartitionEnd;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import io.braid.image.ClusterImage;
@@ -85,7 +86,7 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
     }
 
     /** How far each row can be read. */
-    private CompletableFuture<long[]> ends(List<Row> rows, ClusterImage image) {
+    private CompletableFuture<PartitionEnd[]> ends(List<Row> rows, ClusterImage image) {
         Map<Integer, List<Integer>> byLeader = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {
             int leader =
@@ -94,15 +95,15 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
                 byLeader.computeIfAbsent(leader, id -> new ArrayList<>()).add(i);
             }
         }
-        long[] ends = new long[rows.size()];
-        Arrays.fill(ends, NONE);
+        PartitionEnd[] ends = new PartitionEnd[rows.size()];
+        Arrays.fill(ends, PartitionEnd.UNKNOWN);
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         byLeader.forEach((leader, asked) -> answers.add(leaders.ask(
                         leader,
                         asked.stream()
                                 .map(rows::get)
-                                .map(row -> new HighWatermarksRequest.Partition(
-                                        row.topic().id(), row.partition()))
+                                .map(row -> HighWatermarksRequest.Partition.forLag(
+                                        row.topic(), row.partition(), row.committed()))
                                 .toList())
                 .handle((found, failure) -> {
                     for (int i = 0; failure == null && i < asked.size(); i++) {
@@ -115,7 +116,7 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
     }
 
     private static GroupPartitionsResponse response(
-            boolean sumsOnly, GroupStretch stretch, GroupWindow window, long[] ends) {
+            boolean sumsOnly, GroupStretch stretch, GroupWindow window, PartitionEnd[] ends) {
         List<Topic> topics = new ArrayList<>();
         List<GroupMember> members = new ArrayList<>();
         Map<Integer, Integer> indexes = new HashMap<>();
@@ -130,7 +131,12 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
                         members.add(stretch.holdings().get(of).member());
                         return members.size() - 1;
                     });
-            Partition partition = new Partition(row.partition(), row.committed(), ends[i], member);
+            Partition partition = new Partition(
+                    row.partition(),
+                    row.committed(),
+                    ends[i].highWatermark(),
+                    member,
+                    row.committed() == NONE ? 0 : ends[i].lag(row.committed()));
             lag += partition.lag();
             if (!sumsOnly) {
                 partitions.add(partition);

@@ -69,6 +69,13 @@ final class RecordReading {
                 return from;
             });
         }
+        if (start.place() == RecordQuery.Place.LAST && source.topic().isView()) {
+            return source.viewTails(ends, start.number()).thenApply(from -> {
+                from.replaceAll(
+                        (partition, offset) -> Math.min(Math.max(offset, starts.get(partition)), ends.get(partition)));
+                return from;
+            });
+        }
         Map<Integer, Long> from = new TreeMap<>();
         for (int partition : query.partitions()) {
             long end = ends.get(partition);

@@ -3,12 +3,16 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Refusal;
 import io.braid.image.TopicImage;
+import io.braid.protocol.ViewQuery;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -18,6 +22,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Asks the leaders of a topic's partitions, as a consumer of committed transactions would. Thread-safe. */
@@ -54,10 +59,39 @@ public final class RecordSource {
      * @param timestamp {@link #LATEST}, {@link #EARLIEST}, or that of the first record that is wanted; -1 where there is none
      */
     public CompletableFuture<Map<Integer, Long>> offsets(Collection<Integer> partitions, long timestamp) {
+        return listOffsets(
+                partitions,
+                partition -> partition.setTimestamp(timestamp),
+                response -> OptionalLong.of(response.offset()));
+    }
+
+    /** Counts the records in partitions of a view. A partition is omitted if its leader runs a release that cannot count. */
+    public CompletableFuture<Map<Integer, Long>> viewRecords(Collection<Integer> partitions) {
+        return listOffsets(
+                partitions,
+                partition -> ViewQuery.count(0).addTo(partition.setTimestamp(LATEST)),
+                ViewQuery::recordsIn);
+    }
+
+    /** Returns the offsets at which the last records of a view's partitions start. */
+    CompletableFuture<Map<Integer, Long>> viewTails(Map<Integer, Long> ends, long records) {
+        return listOffsets(
+                ends.keySet(),
+                partition -> ViewQuery.shift(ends.get(partition.partitionIndex()), -records)
+                        .addTo(partition.setTimestamp(LATEST)),
+                response -> OptionalLong.of(
+                        ViewQuery.recordsIn(response).isPresent() ? response.offset() : response.offset() - records));
+    }
+
+    private CompletableFuture<Map<Integer, Long>> listOffsets(
+            Collection<Integer> partitions,
+            Consumer<ListOffsetsPartition> query,
+            Function<ListOffsetsPartitionResponse, OptionalLong> result) {
         ListOffsetsTopic asked = new ListOffsetsTopic().setName(topic.name());
         for (int partition : partitions) {
-            asked.partitions()
-                    .add(new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(timestamp));
+            ListOffsetsPartition data = new ListOffsetsPartition().setPartitionIndex(partition);
+            query.accept(data);
+            asked.partitions().add(data);
         }
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(-1)
@@ -71,7 +105,7 @@ public final class RecordSource {
                                 partition.errorCode(),
                                 "partition " + partition.partitionIndex() + " of " + topic.name() + " cannot be read: "
                                         + Errors.forCode(partition.errorCode()).message());
-                        offsets.put(partition.partitionIndex(), partition.offset());
+                        result.apply(partition).ifPresent(value -> offsets.put(partition.partitionIndex(), value));
                     }));
                     return offsets;
                 });

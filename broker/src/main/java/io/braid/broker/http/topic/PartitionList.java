@@ -40,6 +40,7 @@ final class PartitionList {
     private final Paging paging;
     private final boolean withRecords;
     private final Map<Integer, Long> sizes = new TreeMap<>();
+    private final Map<Integer, Long> viewRecords = new HashMap<>();
     private int next;
 
     private PartitionList(Call call, ClusterImage image, TopicImage topic) {
@@ -68,7 +69,7 @@ final class PartitionList {
         return stored(from, to).thenCompose(found -> {
             for (int partition = from; partition < to; partition++) {
                 long bytes = found.getOrDefault(partition, 0L);
-                if (!withRecords || bytes > 0) {
+                if (!withRecords || bytes > 0 || viewRecords.getOrDefault(partition, 0L) > 0) {
                     if (sizes.size() == paging.limit()) {
                         next = partition;
                         break;
@@ -84,7 +85,14 @@ final class PartitionList {
     private CompletableFuture<Map<Integer, Long>> stored(int from, int to) {
         Map<Integer, Long> found = new HashMap<>();
         if (topic.isView()) {
-            return CompletableFuture.completedFuture(found);
+            return new RecordSource(client, topic)
+                    .viewRecords(IntStream.range(from, to).boxed().toList())
+                    .handle((counts, failure) -> {
+                        if (counts != null) {
+                            viewRecords.putAll(counts);
+                        }
+                        return found;
+                    });
         }
         DescribableLogDirTopicCollection topics = new DescribableLogDirTopicCollection();
         topics.add(new DescribableLogDirTopic()
@@ -162,6 +170,11 @@ final class PartitionList {
         }
         if (ends.containsKey(partition)) {
             out.writeNumberField("end", ends.get(partition));
+        }
+        if (viewRecords.containsKey(partition)) {
+            out.writeNumberField("records", viewRecords.get(partition));
+        } else if (!topic.isView() && starts.containsKey(partition) && ends.containsKey(partition)) {
+            out.writeNumberField("records", Math.max(0, ends.get(partition) - starts.get(partition)));
         }
         out.writeNumberField("bytes", bytes);
         out.writeEndObject();

@@ -1,5 +1,6 @@
 package io.braid.broker.replication.message;
 
+import io.braid.image.TopicImage;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
@@ -25,10 +26,25 @@ public final class HighWatermarksRequest extends ReplicationMessage {
         this.partitions = List.copyOf(partitions);
     }
 
-    /** A partition of a topic. */
-    public record Partition(Uuid topicId, int partition) {
+    /**
+     * A partition of a topic.
+     *
+     * @param committed for a view, the offset from which the leader counts records; otherwise {@link #NO_OFFSET}
+     */
+    public record Partition(Uuid topicId, int partition, long committed) {
+        public static final long NO_OFFSET = -1;
+
         public Partition {
             Objects.requireNonNull(topicId);
+        }
+
+        public Partition(Uuid topicId, int partition) {
+            this(topicId, partition, NO_OFFSET);
+        }
+
+        /** Names a partition for which the lag of a committed offset is wanted. */
+        public static Partition forLag(TopicImage topic, int partition, long committed) {
+            return new Partition(topic.id(), partition, topic.isView() ? committed : NO_OFFSET);
         }
     }
 
@@ -53,5 +69,19 @@ public final class HighWatermarksRequest extends ReplicationMessage {
     protected void decode(ByteReader in) {
         clusterId = in.readString();
         partitions = in.readList(from -> new Partition(from.readUuid(), from.readVarint()));
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        if (partitions.stream().anyMatch(one -> one.committed() != Partition.NO_OFFSET)) {
+            partitions.forEach(one -> out.writeSigned(one.committed()));
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        partitions = partitions.stream()
+                .map(one -> new Partition(one.topicId(), one.partition(), in.readSigned()))
+                .toList();
     }
 }

@@ -11,7 +11,7 @@ public final class HighWatermarksResponse extends ReplicationMessage {
     public static final long UNKNOWN = -1;
 
     private Errors error = Errors.NONE;
-    private List<Long> highWatermarks = List.of();
+    private List<PartitionEnd> highWatermarks = List.of();
 
     public HighWatermarksResponse() {
         super(ReplicationApis.HIGH_WATERMARKS);
@@ -23,7 +23,7 @@ public final class HighWatermarksResponse extends ReplicationMessage {
         return response;
     }
 
-    public static HighWatermarksResponse of(List<Long> highWatermarks) {
+    public static HighWatermarksResponse of(List<PartitionEnd> highWatermarks) {
         HighWatermarksResponse response = new HighWatermarksResponse();
         response.highWatermarks = List.copyOf(highWatermarks);
         return response;
@@ -33,19 +33,33 @@ public final class HighWatermarksResponse extends ReplicationMessage {
         return error;
     }
 
-    public List<Long> highWatermarks() {
+    public List<PartitionEnd> highWatermarks() {
         return highWatermarks;
     }
 
     @Override
     protected void encode(ByteWriter out) {
         out.writeSigned(error.code());
-        out.writeList(highWatermarks, ByteWriter::writeSigned);
+        out.writeList(highWatermarks, (to, end) -> to.writeSigned(end.highWatermark()));
     }
 
     @Override
     protected void decode(ByteReader in) {
         error = Errors.forCode((short) in.readSigned());
-        highWatermarks = in.readList(ByteReader::readSigned);
+        highWatermarks = in.readList(from -> PartitionEnd.at(from.readSigned()));
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        if (highWatermarks.stream().anyMatch(end -> end.records() != PartitionEnd.NOT_COUNTED)) {
+            highWatermarks.forEach(end -> out.writeSigned(end.records()));
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        highWatermarks = highWatermarks.stream()
+                .map(end -> new PartitionEnd(end.highWatermark(), in.readSigned()))
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.ViewMarks;
 import io.braid.broker.shard.WholeLog;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
@@ -62,7 +63,7 @@ public class ViewBenchmark {
                 Uuid.randomUuid(), "all", 1, false, placement, Configs.of(Map.of(TopicImage.VIEW_OF, "devices.")));
         reader = new ViewReader(null, () -> image, new TopicNames(), view, false);
         whole = new WholeLog(
-                0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO);
+                0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
     }
 
     @TearDown(Level.Trial)

@@ -1,0 +1,128 @@
+package io.braid.broker.shard;
+
+import java.io.IOException;
+import java.lang.ref.SoftReference;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Caches the results of scanning the committed part of one shard's log for one view: the view's end offsets, ranges without its records, and record counts.
+ * All readers of the view share it. Thread-safe; not for event loops or shard threads, because {@link End#advance} holds a lock while it reads the log.
+ */
+public final class ViewMark {
+    private static final int MAX_GAPS = 32;
+
+    /** Scanning a shorter range is cheap. */
+    private static final int MIN_GAP_OFFSETS = 256;
+
+    /** A cached count misses deletions for at most this long. */
+    private static final long COUNTS_TTL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The number of the view's records from some offset up to {@code endOffset}. */
+    public record Count(long endOffset, long records) {}
+
+    /** Finds the end of the view's last record in a range of offsets. */
+    public interface Search {
+        /**
+         * Searches one range.
+         *
+         * @param from -1 for the first search, which covers the whole log
+         * @return -1 if the range has no such record
+         */
+        long lastEnd(long from, long limit) throws IOException;
+    }
+
+    /** An end offset that never decreases. */
+    public static final class End {
+        private long searchedTo = -1;
+        private volatile long offset;
+
+        /** Returns the end of the last record below a limit, searching only the offsets that earlier calls have not covered. */
+        public synchronized long advance(long limit, Search search) throws IOException {
+            if (limit > searchedTo) {
+                offset = Math.max(offset, search.lastEnd(searchedTo, limit));
+                searchedTo = limit;
+            }
+            return Math.min(offset, limit);
+        }
+
+        long offset() {
+            return offset;
+        }
+    }
+
+    private final long unknownBelow;
+    private final End end = new End();
+    private final End stableEnd = new End();
+
+    /** Maps the start of each range without records to its exclusive end. The ranges are disjoint. */
+    private final TreeMap<Long, Long> gaps = new TreeMap<>();
+
+    private SoftReference<ConcurrentSkipListMap<Long, Count>> counts = new SoftReference<>(null);
+    private long countsSinceNs;
+
+    ViewMark(long unknownBelow) {
+        this.unknownBelow = unknownBelow;
+    }
+
+    /** Clients may have been given any end offset up to this one before the mark was created. */
+    public long unknownBelow() {
+        return unknownBelow;
+    }
+
+    /** The high watermark. */
+    public End end() {
+        return end;
+    }
+
+    /** The last stable offset. */
+    public End stableEnd() {
+        return stableEnd;
+    }
+
+    /** Records that a range has none of the view's records. Only the longest ranges are kept. */
+    public synchronized void addGap(long from, long to) {
+        if (to - from < MIN_GAP_OFFSETS) {
+            return;
+        }
+        Map.Entry<Long, Long> before = gaps.floorEntry(from);
+        long start = before != null && before.getValue() >= from ? before.getKey() : from;
+        long stop = gapEnd(to);
+        gaps.subMap(start, true, stop, true).clear();
+        gaps.put(start, stop);
+        if (gaps.size() > MAX_GAPS) {
+            // The newest gap is spared: consumers that have caught up are about to cross it.
+            gaps.remove(Collections.min(
+                            gaps.headMap(gaps.lastKey()).entrySet(),
+                            Comparator.comparingLong(gap -> gap.getValue() - gap.getKey()))
+                    .getKey());
+        }
+    }
+
+    /** Returns the end of the gap that contains an offset, or the offset itself. */
+    public synchronized long gapEnd(long offset) {
+        Map.Entry<Long, Long> gap = gaps.floorEntry(offset);
+        return gap == null ? offset : Math.max(offset, gap.getValue());
+    }
+
+    /** Returns the start of the gap that contains the offset before this one, or this offset itself. */
+    public synchronized long gapStart(long offset) {
+        Map.Entry<Long, Long> gap = gaps.lowerEntry(offset);
+        return gap != null && gap.getValue() >= offset ? gap.getKey() : offset;
+    }
+
+    /** Returns the recent counts by their first offset. Callers add to the map and bound its size. */
+    public synchronized ConcurrentSkipListMap<Long, Count> counts(long nowNs) {
+        ConcurrentSkipListMap<Long, Count> recent = counts.get();
+        if (recent == null || nowNs - countsSinceNs > COUNTS_TTL_NS) {
+            recent = new ConcurrentSkipListMap<>();
+            counts = new SoftReference<>(recent);
+            countsSinceNs = nowNs;
+        }
+        return recent;
+    }
+}

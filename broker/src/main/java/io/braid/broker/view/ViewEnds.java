@@ -1,0 +1,98 @@
+package io.braid.broker.view;
+
+import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.WholeLog;
+import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.read.ExpectedBatches;
+import io.braid.log.read.LogOrderReader;
+import java.io.IOException;
+import java.util.function.Supplier;
+
+/**
+ * Finds the offset after a view's last record in a shard.
+ *
+ * <p>A client may read until it reaches an end offset that it was given, so that offset must not decrease when the last record is deleted. Within a leader
+ * epoch the {@link ViewMark} ensures this. A new leader has only the log and errs upwards: it counts older batches of deleted topics, whose names it cannot
+ * know, and if it finds no batch at all, it returns the offset below which the log has lost entries.
+ *
+ * <p>Used by one thread for one request; blocks.
+ */
+final class ViewEnds {
+    private static final long NONE = -1;
+
+    private final WholeLog whole;
+    private final ViewMark mark;
+    private final Supplier<ShownTopics> topics;
+    private final long budgetBytes;
+
+    ViewEnds(WholeLog whole, ViewMark mark, Supplier<ShownTopics> topics, long budgetBytes) {
+        this.whole = whole;
+        this.mark = mark;
+        this.topics = topics;
+        this.budgetBytes = budgetBytes;
+    }
+
+    /** Returns the view's high watermark, given the shard's. */
+    long highWatermark(long committedOffset) throws IOException {
+        return advance(mark.end(), committedOffset);
+    }
+
+    /** Returns the view's last stable offset, given the offset of its first record in an open transaction. */
+    long stableBefore(long firstHeld) throws IOException {
+        return advance(mark.stableEnd(), firstHeld);
+    }
+
+    /** Notes that no open transaction holds back a record below the view's high watermark. */
+    long stableUpTo(long highWatermark) throws IOException {
+        return mark.stableEnd().advance(highWatermark, (from, limit) -> limit);
+    }
+
+    private long advance(ViewMark.End end, long limit) throws IOException {
+        long found = Math.max(end.advance(limit, this::search), Math.min(limit, whole.startOffset()));
+        mark.addGap(found, limit);
+        return found;
+    }
+
+    private long search(long from, long limit) throws IOException {
+        ShownTopics shown = topics.get();
+        long known = Math.min(limit, Math.max(from, mark.unknownBelow()));
+        try {
+            long end = lastEnd(shown, known, limit);
+            if (end == NONE) {
+                end = lastEnd(withDeleted(shown), Math.max(0, from), known);
+            }
+            long intactFrom = whole.offsets().of(whole.entries().startLsn());
+            return end == NONE && from < 0 ? Math.min(intactFrom, known) : end;
+        } catch (CorruptBatchException e) {
+            return limit; // a fetch that reaches the corrupt batch reports it
+        }
+    }
+
+    /** Returns the end of the last batch in a range, an upper bound for it if the budget runs out, or {@link #NONE}. */
+    private long lastEnd(LogOrderReader.Topics wanted, long from, long limit) throws IOException {
+        ViewScan scan = new ViewScan(whole, mark, wanted, budgetBytes);
+        long[] end = {NONE};
+        long reached = scan.backwards(limit, from, (low, high) -> {
+            scan.read(low, high, (batch, first, last) -> {
+                end[0] = last;
+                return true;
+            });
+            return end[0] == NONE;
+        });
+        return end[0] == NONE && reached > from ? reached : end[0];
+    }
+
+    private static LogOrderReader.Topics withDeleted(ShownTopics shown) {
+        return new LogOrderReader.Topics() {
+            @Override
+            public boolean contains(long idMsb, long idLsb) {
+                return shown.contains(idMsb, idLsb) || shown.isDeleted();
+            }
+
+            @Override
+            public void expect(ExpectedBatches next) {
+                shown.expect(next);
+            }
+        };
+    }
+}

@@ -1,0 +1,195 @@
+package io.braid.broker.view;
+
+import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.WholeLog;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.LogOrderReader;
+import io.braid.log.read.OrderedBatch;
+import io.braid.log.read.SegmentSpan;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Walks over a view's batches in a shard's log, forwards or backwards, within a budget. It skips known gaps and segments whose index has none of the view's
+ * topics, and records the gaps that it finds. Used by one thread for one request; blocks.
+ */
+final class ViewScan {
+    /** Bytes of the log that one request may read per partition. The last window can exceed the budget by up to one segment. */
+    static final long BUDGET_BYTES = 256 << 20;
+
+    /** The cost of resolving the topic of one index entry, expressed in bytes of the log. */
+    private static final int INDEX_ENTRY_BYTES = 128;
+
+    /** Reading a smaller range is cheaper than checking the segment's index first. */
+    private static final int WORTH_INDEX_BYTES = 1 << 20;
+
+    private static final int FIRST_WINDOW_OFFSETS = 64;
+    private static final int WINDOW_GROWTH = 4;
+
+    /** Receives data batches; control batches are not part of a view. */
+    interface BatchVisitor {
+        /** Visits consecutive records of a batch, given by the view's offsets; returns false to stop. */
+        boolean visit(OrderedBatch batch, long from, long to) throws IOException;
+    }
+
+    /** Receives ranges of offsets that may hold batches, and passes each one to {@link #read}. */
+    interface WindowVisitor {
+        /** Returns false to stop. */
+        boolean visit(long from, long to) throws IOException;
+    }
+
+    private final WholeLog whole;
+    private final ViewMark mark;
+    private final LogOrderReader.Topics topics;
+    private final LogOrderReader log = new LogOrderReader();
+    private long budgetBytes;
+    private boolean sawBatch;
+
+    /** The first offset of the segment whose index was last found to have the view's topics. */
+    private long checkedSpan = -1;
+
+    ViewScan(WholeLog whole, ViewMark mark, LogOrderReader.Topics topics, long budgetBytes) {
+        this.whole = whole;
+        this.mark = mark;
+        this.topics = topics;
+        this.budgetBytes = budgetBytes;
+    }
+
+    boolean hasBudget() {
+        return budgetBytes > 0;
+    }
+
+    /**
+     * Visits growing windows from an offset down to a floor.
+     *
+     * @return the lowest offset covered; above the floor if the visitor or the budget stopped the walk
+     */
+    long backwards(long offset, long floor, WindowVisitor visitor) throws IOException {
+        long at = offset;
+        long emptyTo = offset;
+        long window = FIRST_WINDOW_OFFSETS;
+        while (at > floor && hasBudget()) {
+            at = mark.gapStart(at);
+            Optional<SegmentSpan> span = whole.entries().spanBefore(at);
+            if (span.isEmpty() || Math.min(at, span.get().endOffset()) <= floor) {
+                return floor;
+            }
+            long to = Math.min(at, span.get().endOffset());
+            at = Math.max(floor, span.get().fromOffset());
+            sawBatch = false;
+            if (mayHaveRecords(span.get(), at, to)) {
+                at = Math.max(at, to - window);
+                window = WINDOW_GROWTH * Math.max(FIRST_WINDOW_OFFSETS, to - at);
+                budgetBytes -= span.get().estimateBytes(at, to);
+                if (!visitor.visit(at, to)) {
+                    return at;
+                }
+            }
+            if (sawBatch) {
+                emptyTo = at;
+            }
+            mark.addGap(at, emptyTo);
+        }
+        return at;
+    }
+
+    /**
+     * Visits one window per segment from an offset up to a limit.
+     *
+     * @return the highest offset covered; below the limit if the visitor or the budget stopped the walk
+     */
+    long forwards(long offset, long limit, WindowVisitor visitor) throws IOException {
+        long at = offset;
+        while (at < limit && hasBudget()) {
+            at = mark.gapEnd(at);
+            Optional<SegmentSpan> span = whole.entries().spanFrom(at);
+            if (span.isEmpty() || Math.max(at, span.get().fromOffset()) >= limit) {
+                return limit;
+            }
+            long from = Math.max(at, span.get().fromOffset());
+            at = Math.min(limit, span.get().endOffset());
+            if (mayHaveRecords(span.get(), from, at)) {
+                budgetBytes -= span.get().estimateBytes(from, at);
+                if (!visitor.visit(from, at)) {
+                    break;
+                }
+            }
+        }
+        return at;
+    }
+
+    /** Whether a range of a segment has to be read. */
+    boolean mayHaveRecords(SegmentSpan span, long from, long to) throws IOException {
+        if (!span.isIndexed() || span.fromOffset() == checkedSpan || span.estimateBytes(from, to) < WORTH_INDEX_BYTES) {
+            return true;
+        }
+        boolean[] found = {false};
+        forEachPartition(span, (msb, lsb, partition, first, end) -> found[0] = true);
+        boolean hasRecords = found[0] || hasCompactedRecords(span);
+        checkedSpan = hasRecords ? span.fromOffset() : -1;
+        return hasRecords;
+    }
+
+    /** Whether compacted segments may hold the view's records in a span; the span's own index is then incomplete. */
+    boolean hasCompactedRecords(SegmentSpan span) throws IOException {
+        boolean[] found = {false};
+        span.forEachCompactedPartition(ofView((msb, lsb, partition, first, end) -> found[0] = true));
+        return found[0];
+    }
+
+    /** Visits the view's partitions in a segment's index. */
+    void forEachPartition(SegmentSpan span, SegmentSpan.PartitionVisitor visitor) throws IOException {
+        span.forEachPartition(ofView(visitor));
+    }
+
+    private SegmentSpan.PartitionVisitor ofView(SegmentSpan.PartitionVisitor visitor) {
+        return (msb, lsb, partition, first, end) -> {
+            budgetBytes -= INDEX_ENTRY_BYTES;
+            if (topics.contains(msb, lsb)) {
+                visitor.visit(msb, lsb, partition, first, end);
+            }
+        };
+    }
+
+    /** Visits all batches in a window, unless the visitor stops. */
+    void read(long from, long to, BatchVisitor visitor) throws IOException {
+        read(from, to, Integer.MAX_VALUE, visitor);
+    }
+
+    /** Visits the batches in about {@code maxBytes} of a window, and returns the offset to continue from. */
+    long read(long from, long to, int maxBytes, BatchVisitor visitor) throws IOException {
+        LogOffsets offsets = whole.offsets();
+        long entryEnd = offsets.of(offsets.lsn(to - 1) + 1); // an old entry spans many offsets
+        long next = log.read(whole.entries(), from, entryEnd, maxBytes, topics, batch -> {
+            if (BatchHeader.isControl(batch.bytes(), batch.at())) {
+                return true;
+            }
+            sawBatch = true;
+            long end = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
+            return BatchHeader.count(batch.bytes(), batch.at()) == end - batch.offset()
+                    ? visitor.visit(batch, Math.max(from, batch.offset()), Math.min(to, end))
+                    : visitEachRecord(batch, from, to, visitor);
+        });
+        return Math.min(next, to);
+    }
+
+    /** Visits the records of a batch in which compaction has left holes. */
+    private static boolean visitEachRecord(OrderedBatch batch, long from, long to, BatchVisitor visitor)
+            throws IOException {
+        List<Long> offsets = new ArrayList<>();
+        new RawRecords().forEach(batch.bytes(), batch.at(), batch.sizeBytes(), (bytes, start, end) -> {
+            VarintReader numbers = new VarintReader(bytes, start + 1);
+            numbers.readLong(); // the timestamp delta
+            return offsets.add(batch.offset() + numbers.readInt());
+        });
+        for (long offset : offsets) {
+            if (offset >= from && offset < to && !visitor.visit(batch, offset, offset + 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,86 @@
+package io.braid.log.read;
+
+import io.braid.log.segment.CompactedSet;
+import io.braid.log.segment.Segment;
+import java.io.IOException;
+
+/**
+ * The range of {@link LogOffsets} that one segment covers, or the range between two segments. Compacted segments may hold further batches of either kind of
+ * range. Immutable; any thread.
+ */
+public final class SegmentSpan {
+    /** Receives the partitions of a segment. */
+    public interface PartitionVisitor {
+        /**
+         * Visits one partition.
+         *
+         * @param firstOffset the partition's first offset in the segment
+         * @param endOffset exclusive
+         */
+        void visit(long topicIdMsb, long topicIdLsb, int partition, long firstOffset, long endOffset);
+    }
+
+    private final EntryView.Extent extent;
+    private final long fromLsn;
+    private final long endLsn;
+    private final CompactedSet compacted;
+    private final LogOffsets offsets;
+
+    /** @param extent null for the range between two segments */
+    SegmentSpan(EntryView.Extent extent, long fromLsn, long endLsn, CompactedSet compacted, LogOffsets offsets) {
+        this.extent = extent;
+        this.fromLsn = fromLsn;
+        this.endLsn = endLsn;
+        this.compacted = compacted;
+        this.offsets = offsets;
+    }
+
+    public long fromOffset() {
+        return offsets.of(fromLsn);
+    }
+
+    /** Exclusive. */
+    public long endOffset() {
+        return offsets.of(endLsn);
+    }
+
+    /** Estimates the bytes of the segment between two offsets, assuming records of equal size. */
+    public long estimateBytes(long from, long end) {
+        return extent == null
+                ? 0
+                : (long) ((double) extent.endPosition() * (end - from) / (endOffset() - fromOffset()));
+    }
+
+    /** Whether {@link #forEachPartition} is available; it is not until the segment is sealed. */
+    public boolean isIndexed() {
+        return extent == null || extent.segment().isSealed();
+    }
+
+    /** Visits every partition in the segment's index without reading batches. May block. */
+    public void forEachPartition(PartitionVisitor visitor) throws IOException {
+        if (extent != null) {
+            visit(extent.segment(), visitor);
+        }
+    }
+
+    /** Visits the partitions of the compacted segments that overlap this range. May block. */
+    public void forEachCompactedPartition(PartitionVisitor visitor) throws IOException {
+        for (CompactedSet.Member member : compacted.members()) {
+            if (member.segment().firstLsn() < endLsn && member.segment().endLsn() > fromLsn) {
+                visit(member.segment(), visitor);
+            }
+        }
+    }
+
+    private static void visit(Segment segment, PartitionVisitor visitor) throws IOException {
+        segment.index().forEach(entry -> {
+            visitor.visit(
+                    entry.topicIdMsb(),
+                    entry.topicIdLsb(),
+                    entry.partition(),
+                    entry.firstOffset(),
+                    entry.lastOffset() + 1);
+            return true;
+        });
+    }
+}
