@@ -34,6 +34,9 @@ public final class MetadataVersion {
 
     /** From this level on, compaction removes abort markers. */
     public static final short ABORT_MARKER_REMOVAL = 9;
+    /** From this level on, ETags, event ids and cursors in HTTP responses include the topic id. */
+    public static final short HTTP_TOPIC_IDS = 9;
+
     /** The newest that this code can work with. */
     public static final short LATEST = DEFERRED_MARKERS;
 

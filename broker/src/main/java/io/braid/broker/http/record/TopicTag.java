@@ -17,7 +17,7 @@ record TopicTag(String topicId, boolean enabled) {
     private static final Pattern TAGGED = Pattern.compile("(.*)@([A-Za-z0-9_-]{22})");
 
     static TopicTag of(TopicImage topic, ClusterImage image) {
-        return new TopicTag(topic.id().toString(), image.metadataVersion() > MetadataVersion.PREFIXES);
+        return new TopicTag(topic.id().toString(), image.metadataVersion() >= MetadataVersion.HTTP_TOPIC_IDS);
     }
 
     /** Returns a position without its topic id. */
