@@ -60,6 +60,8 @@ class HttpClusterTest {
                 assertThat(node.get("/v1/groups").status()).isEqualTo(200);
             }
 
+            checkViewOfOwnRecords(cluster, nodes);
+
             int gone = cluster.leader("t");
             HttpCalls left = nodes.get(gone % 3);
             try (FollowedRecords reader = new FollowedRecords(left, "/v1/topics/t/records?partition=0")) {
@@ -74,6 +76,33 @@ class HttpClusterTest {
                 }
                 assertThat(reader.records()).hasSize(4);
             }
+        }
+    }
+
+    /** Counts, tails and lag come from the leaders of the shards, whichever node receives the request. */
+    private static void checkViewOfOwnRecords(TestCluster<TestNode> cluster, List<HttpCalls> nodes) throws Exception {
+        HttpCalls first = nodes.get(0);
+        cluster.createTopic("own.1", PARTITIONS, Map.of());
+        first.post("/v1/topics", "{'name': 'view', 'viewOf': 'own.'}");
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            first.post("/v1/topics/own.1/records", "{'partition': " + partition + ", 'value': 1}");
+        }
+        assertThat(first.post("/v1/groups/g/offsets", "{'topic': 'view', 'to': 'earliest'}")
+                        .status())
+                .isEqualTo(200);
+        for (HttpCalls node : nodes) {
+            while (node.get("/v1/groups/g").json().path("lag").asInt() != PARTITIONS) {
+                Thread.sleep(10); // the lag of a view is left out while counting takes too long
+            }
+            assertThat(node.get("/v1/groups/g").json().get("partitions").findValues("lag"))
+                    .allMatch(lag -> lag.asInt() <= PARTITIONS);
+            List<JsonNode> counts =
+                    node.get("/v1/topics/view/partitions").json().findValues("records");
+            assertThat(counts.stream().mapToInt(JsonNode::asInt).sum()).isEqualTo(PARTITIONS);
+            assertThat(node.get("/v1/topics/view/records?from=last:" + PARTITIONS)
+                            .json()
+                            .get("records"))
+                    .hasSize(PARTITIONS);
         }
     }
 }

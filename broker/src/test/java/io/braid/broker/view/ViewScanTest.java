@@ -27,9 +27,9 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
-import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,8 +44,10 @@ class ViewScanTest {
     private static final Placements PLACEMENT = Placements.of(new Placement(0, 0, 0, 1, 1));
     private static final TopicImage OWN = new TopicImage(new Uuid(1, 1), "own.1", 1, false, PLACEMENT, Configs.EMPTY);
     private static final TopicImage OTHER = new TopicImage(new Uuid(2, 2), "other", 1, false, PLACEMENT, Configs.EMPTY);
-    private static final TopicImage VIEW = new TopicImage(new Uuid(3, 3), "view", 1, false, PLACEMENT, Configs.of(Map.of(TopicImage.VIEW_OF, "own.")));
-    private static final ClusterImage IMAGE = ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.TopicCreated(OWN), new MetadataRecord.TopicCreated(OTHER)));
+    private static final TopicImage VIEW =
+            new TopicImage(new Uuid(3, 3), "view", 1, false, PLACEMENT, Configs.of(Map.of(TopicImage.VIEW_OF, "own.")));
+    private static final ClusterImage IMAGE = ClusterImage.EMPTY.apply(
+            1, List.of(new MetadataRecord.TopicCreated(OWN), new MetadataRecord.TopicCreated(OTHER)));
     private static final long SMALL_BUDGET_BYTES = 20_000;
 
     private final List<Long> offsets = new ArrayList<>();
@@ -56,7 +58,8 @@ class ViewScanTest {
 
     @BeforeAll
     void write(@TempDir Path path) throws Exception {
-        directory = LogDirectory.open(path, LogConfig.defaults().withSegmentBytes(1 << 20, 1 << 20).withMinFreeBytes(0), LogListener.NONE);
+        directory = LogDirectory.open(
+                path, LogConfig.defaults().withSegmentBytes(1 << 20, 1 << 20).withMinFreeBytes(0), LogListener.NONE);
         log = directory.open(0);
         Random random = new Random(1);
         for (int i = 0; i < 1500; i++) {
@@ -70,7 +73,8 @@ class ViewScanTest {
     private void append(TopicImage topic, int records, int step) throws IOException {
         int row = log.partitions().findOrAdd(topic.idMsb(), topic.idLsb(), 0);
         long base = log.partitions().nextOffset(row);
-        MemoryRecordsBuilder builder = MemoryRecords.builder(ByteBuffer.allocate(8192), Compression.NONE, TimestampType.CREATE_TIME, base);
+        MemoryRecordsBuilder builder =
+                MemoryRecords.builder(ByteBuffer.allocate(8192), Compression.NONE, TimestampType.CREATE_TIME, base);
         for (int i = 0; i < records; i++) {
             builder.appendWithOffset(base + (long) i * step, 1, (byte[]) null, new byte[1000]);
         }
@@ -96,9 +100,11 @@ class ViewScanTest {
     void endFollowsTheLastRecordAsTheLogGrows() throws IOException {
         ViewMark mark = newMark();
         for (long committed : batchEnds) {
-            assertThat(ends(mark, ViewScan.BUDGET_BYTES).highWatermark(committed)).isEqualTo(endBelow(committed));
+            assertThat(ends(mark, ViewScan.BUDGET_BYTES).highWatermark(committed))
+                    .isEqualTo(endBelow(committed));
         }
-        assertThat(counts(mark, ViewScan.BUDGET_BYTES).count(0, whole.endOffset(), 0)).isEqualTo(offsets.size());
+        assertThat(counts(mark, ViewScan.BUDGET_BYTES).count(0, whole.endOffset(), 0))
+                .isEqualTo(offsets.size());
     }
 
     @Test
@@ -109,8 +115,10 @@ class ViewScanTest {
         long bound = ends(mark, SMALL_BUDGET_BYTES).highWatermark(whole.endOffset());
 
         assertThat(bound).isStrictlyBetween(exact, whole.endOffset());
-        assertThat(ends(mark, ViewScan.BUDGET_BYTES).highWatermark(whole.endOffset())).isEqualTo(bound);
-        assertThat(ends(newMark(), ViewScan.BUDGET_BYTES).highWatermark(whole.endOffset())).isEqualTo(exact);
+        assertThat(ends(mark, ViewScan.BUDGET_BYTES).highWatermark(whole.endOffset()))
+                .isEqualTo(bound);
+        assertThat(ends(newMark(), ViewScan.BUDGET_BYTES).highWatermark(whole.endOffset()))
+                .isEqualTo(exact);
     }
 
     @ParameterizedTest
@@ -123,7 +131,7 @@ class ViewScanTest {
             int last = first + random.nextInt(offsets.size() - first);
             long from = offsets.get(first);
             long to = offsets.get(last) + 1;
-            long records = last - first + 1;
+            long records = (long) last - first + 1;
 
             assertThat(counts(mark, ViewScan.BUDGET_BYTES).count(from, to, 0)).isEqualTo(records);
             long back = to;
@@ -146,7 +154,11 @@ class ViewScanTest {
     }
 
     private long endBelow(long limit) {
-        return offsets.stream().filter(offset -> offset < limit).mapToLong(offset -> offset + 1).max().orElse(0);
+        return offsets.stream()
+                .filter(offset -> offset < limit)
+                .mapToLong(offset -> offset + 1)
+                .max()
+                .orElse(0);
     }
 
     private static ViewMark newMark() {
