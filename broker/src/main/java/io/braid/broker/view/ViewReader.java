@@ -216,8 +216,7 @@ public final class ViewReader {
 
     /** @param committedOnly whether to leave out the records of aborted and open transactions */
     ViewCounts counts(WholeLog whole, boolean committedOnly) {
-        ViewTransactions transactions =
-                committedOnly && !whole.decided() ? new ViewTransactions(shards, whole) : null;
+        ViewTransactions transactions = committedOnly && !whole.decided() ? new ViewTransactions(shards, whole) : null;
         return new ViewCounts(whole, mark(whole), topics(whole), transactions, ViewScan.BUDGET_BYTES);
     }
 
