@@ -34,6 +34,8 @@ public final class MetadataVersion {
 
     /** From this level on, compaction removes abort markers. */
     public static final short ABORT_MARKER_REMOVAL = 9;
+    /** From this level on, a view covers only the default pool and the pools that hold its topics. */
+    public static final short SELECTIVE_VIEWS = 9;
     /** From this level on, ETags, event ids and cursors in HTTP responses include the topic id. */
     public static final short HTTP_TOPIC_IDS = 9;
 

@@ -61,7 +61,7 @@ final class ViewShards {
 
     /** Whether views cover only the pools that they need. Below that level, every view covers every pool. */
     static boolean areSelective(ClusterImage image) {
-        return image.metadataVersion() >= MetadataVersion.DEFERRED_MARKERS;
+        return image.metadataVersion() >= MetadataVersion.SELECTIVE_VIEWS;
     }
 
     /** Extends a decision with the partitions that views need for the shards and topics that it creates. */
