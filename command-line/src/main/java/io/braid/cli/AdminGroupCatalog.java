@@ -1,6 +1,8 @@
 package io.braid.cli;
 
+import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
 import io.braid.protocol.page.GroupMember;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import java.util.Collection;
 import java.util.Comparator;

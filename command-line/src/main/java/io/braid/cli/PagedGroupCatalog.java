@@ -1,7 +1,9 @@
 package io.braid.cli;
 
+import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupMembersResponse;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.GroupsPageRequest;

@@ -15,6 +15,7 @@ public enum Feature {
     EMPTY_TOPICS(EmptyTopicWorkload::new),
     RETENTION(RetentionWorkload::new),
     COMPACTION(CompactionWorkload::new),
+    VIEWS(ViewWorkload::new),
     CONDITIONS(ConditionWorkload::new),
     GATEWAYS(GatewayWorkload::new),
     CLOCK_JUMPS(ClockJumps::new);

@@ -36,6 +36,7 @@ class SimulationTest {
                             "empty topics deleted",
                             "empty topics kept",
                             "log starts moved",
+                            "seeks in views",
                             "stable offsets checked",
                             "topics re-created",
                             "waits in gateways",

@@ -1,7 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.ShardLooks;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.netty.buffer.ByteBufAllocator;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param waiting rounds that wait for data, for metrics
  */
 record FetchService(
-        Shards shards,
+        ShardLooks shards,
         MetadataSource metadata,
         TopicNames names,
         ReplicaSelector selector,

@@ -38,7 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Request handlers submit work here from any thread; each piece runs on the thread of its shard. The cluster image is
  * applied by one thread at a time ({@link #apply}): it opens logs, hands leadership to hosts and ends deleted topics.
  */
-public final class Shards implements AutoCloseable {
+public final class Shards implements ShardLooks, AutoCloseable {
     private static final long LONGEST_QUIET_MS = 1000;
 
     private final LogDirectories directories;
@@ -287,6 +287,7 @@ public final class Shards implements AutoCloseable {
      *
      * @param look given the host's partitions; not run when the shard is not here or its queue is full
      */
+    @Override
     public void look(int shardId, ShardLook look, Runnable onDone) {
         ShardHost host = open.find(shardId);
         boolean submitted = host != null
@@ -306,6 +307,7 @@ public final class Shards implements AutoCloseable {
      * As {@link #look}, for a look at a few partitions: if the shard's thread is idle, the caller looks in its place, and {@code onDone} has run
      * when this returns. Any thread.
      */
+    @Override
     public void glance(int shardId, ShardLook look, Runnable onDone) {
         ShardHost host = open.find(shardId);
         if (host != null && host.thread().runHere(() -> look.at(host.reads(), host.reads()))) {

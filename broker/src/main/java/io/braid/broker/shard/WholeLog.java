@@ -1,8 +1,8 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.LogStarts;
-import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOffsets;
+import io.braid.log.read.OrderedLog;
 import io.braid.log.table.EpochTable;
 
 /**
@@ -14,7 +14,7 @@ import io.braid.log.table.EpochTable;
  * @param marks the views' cached scan results; the only mutable component
  */
 public record WholeLog(
-        int shardId, EntryView entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
+        int shardId, OrderedLog entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
     public LogOffsets offsets() {
         return entries.offsets();
     }

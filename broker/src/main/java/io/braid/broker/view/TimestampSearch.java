@@ -33,12 +33,12 @@ final class TimestampSearch implements LogOrderReader.Sink, RawRecords.Sink {
         starts = whole.starts();
         long offset = wantedMs == GREATEST
                 ? whole.startOffset()
-                : reader.log()
-                        .find(whole.entries(), wantedMs, endOffset, topics)
+                : whole.entries()
+                        .find(reader.log(), wantedMs, endOffset, topics)
                         .map(OffsetAndTimestamp::offset)
                         .orElse(endOffset);
         while (offset < endOffset && (wantedMs == GREATEST || found.isEmpty())) {
-            offset = reader.log().read(whole.entries(), offset, endOffset, PIECE_BYTES, topics, this);
+            offset = whole.entries().read(reader.log(), offset, endOffset, PIECE_BYTES, topics, this);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker.view;
 
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ShardLooks;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.ViewMark;
 import io.braid.broker.shard.WholeLog;
@@ -24,7 +25,7 @@ public final class ViewReader {
     /** How large the next answer may get is guessed by this. */
     private static final int EXPECTED_RECORD_BYTES = 512;
 
-    private final Shards shards;
+    private final ShardLooks shards;
     private final Supplier<ClusterImage> image;
     private final TopicNames names;
     private final TopicImage view;
@@ -53,7 +54,7 @@ public final class ViewReader {
      * @param committed whether the client reads committed transactions only
      */
     public ViewReader(
-            Shards shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
+            ShardLooks shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
         this.shards = shards;
         this.image = image;
         this.names = names;
@@ -63,7 +64,7 @@ public final class ViewReader {
 
     /** What somebody who is no client reads of one partition, if the topic is a view or not. On the thread of the partition's shard. */
     public static PartitionSnapshot look(
-            Shards shards,
+            ShardLooks shards,
             Supplier<ClusterImage> image,
             Shards.Snapshots snapshots,
             TopicImage topic,
@@ -190,7 +191,7 @@ public final class ViewReader {
 
     private long readLog(WholeLog whole, long endOffset, ShownTopics topics, ViewPass pass) throws IOException {
         try {
-            return log.read(whole.entries(), passedTo, endOffset, MOST_SCANNED_BYTES, topics, pass);
+            return whole.entries().read(log, passedTo, endOffset, MOST_SCANNED_BYTES, topics, pass);
         } catch (SegmentGoneException e) {
             return pass.nextOffset(); // the client asks again, of the log as it is then
         }

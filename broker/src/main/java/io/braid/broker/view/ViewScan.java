@@ -163,7 +163,7 @@ final class ViewScan {
     long read(long from, long to, int maxBytes, BatchVisitor visitor) throws IOException {
         LogOffsets offsets = whole.offsets();
         long entryEnd = offsets.of(offsets.lsn(to - 1) + 1); // an old entry spans many offsets
-        long next = log.read(whole.entries(), from, entryEnd, maxBytes, topics, batch -> {
+        long next = whole.entries().read(log, from, entryEnd, maxBytes, topics, batch -> {
             if (BatchHeader.isControl(batch.bytes(), batch.at())) {
                 return true;
             }

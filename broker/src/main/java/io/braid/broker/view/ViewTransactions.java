@@ -2,12 +2,13 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ShardLooks;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.WholeLog;
 import io.braid.log.disk.SegmentGoneException;
-import io.braid.log.read.EntryView;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
+import io.braid.log.read.OrderedLog;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,12 +41,12 @@ final class ViewTransactions {
 
     private record Partition(Uuid topic, int index) {}
 
-    private final Shards shards;
+    private final ShardLooks shards;
     private final int shardId;
-    private final EntryView entries;
+    private final OrderedLog entries;
     private final Map<Partition, PartitionSnapshot> known = new HashMap<>();
 
-    ViewTransactions(Shards shards, WholeLog whole) {
+    ViewTransactions(ShardLooks shards, WholeLog whole) {
         this.shards = shards;
         this.shardId = whole.shardId();
         this.entries = whole.entries();

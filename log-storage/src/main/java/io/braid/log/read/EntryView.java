@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The entries of a log as they were at one moment, by LSN. Immutable; any thread. */
-public final class EntryView {
+public final class EntryView implements OrderedLog {
     private final SegmentSet set;
     private final List<Segment> segments;
     private final CompactedSet compacted;
@@ -50,16 +50,19 @@ public final class EntryView {
     }
 
     /** Lowest LSN from which all entries can be read. */
+    @Override
     public long startLsn() {
         return startLsn;
     }
 
     /** Exclusive end. */
+    @Override
     public long nextLsn() {
         return nextLsn;
     }
 
     /** Lowest LSN of which anything may be left, sorted and compacted segments included; {@link #nextLsn} when there is nothing. */
+    @Override
     public long firstLsn() {
         long first = segments.isEmpty() ? nextLsn : segments.get(0).firstLsn();
         for (CompactedSet.Member member : compacted.members()) {
@@ -73,6 +76,7 @@ public final class EntryView {
     }
 
     /** Throws if the set of compacted segments has changed since this view was taken. */
+    @Override
     public void checkNotCompacted() throws SegmentGoneException {
         compacted.verify();
     }
@@ -86,11 +90,31 @@ public final class EntryView {
     record Extent(Segment segment, long endLsn, long endPosition) {}
 
     /** Offsets for all of its records. */
+    @Override
     public LogOffsets offsets() {
         return offsets;
     }
 
+    @Override
+    public long read(
+            LogOrderReader reader,
+            long fromOffset,
+            long endOffset,
+            int maxBytes,
+            LogOrderReader.Topics topics,
+            LogOrderReader.Sink sink)
+            throws IOException {
+        return reader.read(this, fromOffset, endOffset, maxBytes, topics, sink);
+    }
+
+    @Override
+    public Optional<OffsetAndTimestamp> find(
+            LogOrderReader reader, long timestampMs, long endOffset, LogOrderReader.Topics topics) throws IOException {
+        return reader.find(this, timestampMs, endOffset, topics);
+    }
+
     /** Returns the span that contains an offset, or the first span if the offset is below it; empty at the end of the log. */
+    @Override
     public Optional<SegmentSpan> spanFrom(long offset) {
         long lsn = Math.max(offsets.lsn(offset), firstLsn());
         if (lsn >= nextLsn) {
@@ -106,6 +130,7 @@ public final class EntryView {
     }
 
     /** Returns the span that contains the offset before this one; empty at the start of the log. */
+    @Override
     public Optional<SegmentSpan> spanBefore(long offset) {
         return offset <= offsets.of(firstLsn()) ? Optional.empty() : spanFrom(offset - 1);
     }

@@ -12,7 +12,8 @@ public final class OrderedBatch {
     private int at;
     private int sizeBytes;
 
-    void set(long atOffset, long idMsb, long idLsb, int ofPartition, ByteBuffer in, int from, int size) {
+    /** Moves this object to the next batch. Only readers call this. */
+    public void set(long atOffset, long idMsb, long idLsb, int ofPartition, ByteBuffer in, int from, int size) {
         offset = atOffset;
         topicIdMsb = idMsb;
         topicIdLsb = idLsb;

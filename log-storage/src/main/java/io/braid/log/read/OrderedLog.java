@@ -1,0 +1,42 @@
+package io.braid.log.read;
+
+import io.braid.log.disk.SegmentGoneException;
+import java.io.IOException;
+import java.util.Optional;
+
+/** A snapshot of a log that can be read in append order. {@link EntryView} reads files; the simulation reads memory. Immutable. */
+public interface OrderedLog {
+    LogOffsets offsets();
+
+    /** Returns the lowest LSN that may still be stored. */
+    long firstLsn();
+
+    /** Returns the lowest LSN from which no entry is missing. */
+    long startLsn();
+
+    /** Returns the span that contains an offset, or the first span if the offset is below it; empty at the end of the log. */
+    Optional<SegmentSpan> spanFrom(long offset);
+
+    /** Returns the span that contains the offset before this one; empty at the start of the log. */
+    Optional<SegmentSpan> spanBefore(long offset);
+
+    /** Throws if compaction has changed the log since this snapshot was taken. */
+    void checkNotCompacted() throws SegmentGoneException;
+
+    /** Returns the exclusive end of the snapshot. */
+    long nextLsn();
+
+    /** See {@link LogOrderReader#read}. The reader keeps its position between calls. */
+    long read(
+            LogOrderReader reader,
+            long fromOffset,
+            long endOffset,
+            int maxBytes,
+            LogOrderReader.Topics topics,
+            LogOrderReader.Sink sink)
+            throws IOException;
+
+    /** See {@link LogOrderReader#find}. */
+    Optional<OffsetAndTimestamp> find(
+            LogOrderReader reader, long timestampMs, long endOffset, LogOrderReader.Topics topics) throws IOException;
+}

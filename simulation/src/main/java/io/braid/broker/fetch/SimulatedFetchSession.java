@@ -1,0 +1,87 @@
+package io.braid.broker.fetch;
+
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.view.TopicNames;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/** Gives the simulation access to the package-private {@link FetchSession} and {@link FetchRound}. Its fetches never wait for data. */
+public final class SimulatedFetchSession {
+    private static final int MAX_BYTES = 1 << 20;
+
+    private final FetchService service;
+    private final FetchSession session = new FetchSession(1, true, ImmediateEventExecutor.INSTANCE);
+
+    /** The response for one partition. */
+    public record Result(int partition, Errors error, MemoryRecords records) {}
+
+    /** @param readers runs the reads, some time after the shard has taken its snapshot */
+    public SimulatedFetchSession(
+            int brokerId, ShardLooks shards, MetadataSource metadata, TopicNames names, Executor readers) {
+        this.service = new FetchService(
+                shards,
+                metadata,
+                names,
+                new ReplicaSelector(brokerId, false),
+                readers,
+                new UnpooledByteBufAllocator(false),
+                new FetchLimits(MAX_BYTES, 1, 0, MAX_BYTES),
+                new FetchBudget(MAX_BYTES),
+                new FetchSessions.Slots(1),
+                new AtomicInteger());
+    }
+
+    /**
+     * Serves one incremental fetch. The previous one must be complete.
+     *
+     * @param offsets the fetch offset by partition; the session forgets all other partitions
+     */
+    public void fetch(
+            Uuid topic,
+            Map<Integer, Long> offsets,
+            boolean committed,
+            int maxBytes,
+            int partitionMaxBytes,
+            Consumer<List<Result>> respond) {
+        List.copyOf(session.partitions()).stream()
+                .map(FetchPartition::key)
+                .filter(key -> !offsets.containsKey(key.partition()))
+                .forEach(session::forget);
+        offsets.forEach((partition, offset) ->
+                session.ask(new FetchKey(topic, "", partition)).ask(offset, partitionMaxBytes, -1, -1));
+        FetchTerms terms = new FetchTerms(true, false, committed, 1, maxBytes, 0, name -> true, prefix -> true, "", "");
+        new FetchRound(
+                        service,
+                        session,
+                        ImmediateEventExecutor.INSTANCE,
+                        terms,
+                        partitions -> respond.accept(partitions.stream()
+                                .map(SimulatedFetchSession::result)
+                                .toList()))
+                .start();
+    }
+
+    private static Result result(FetchPartition partition) {
+        FetchedRecords records = partition.takeRecords();
+        ByteBuffer bytes = ByteBuffer.allocate(records.sizeInBytes());
+        for (FetchedRecords.Part part : records.parts()) {
+            if (part instanceof FetchedRecords.Bytes inMemory) {
+                bytes.put(inMemory.buffer().nioBuffer());
+            }
+        }
+        records.release();
+        partition.told();
+        return new Result(partition.key().partition(), partition.error(), MemoryRecords.readableRecords(bytes.flip()));
+    }
+}

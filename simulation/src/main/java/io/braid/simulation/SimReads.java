@@ -1,0 +1,208 @@
+package io.braid.simulation;
+
+import io.braid.broker.shard.HeldPartition;
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.WholeLog;
+import io.braid.broker.shard.replica.FetchInterest;
+import io.braid.broker.shard.replica.LogStarts;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.log.read.ExpectedBatches;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.LogOrderReader;
+import io.braid.log.read.OffsetAndTimestamp;
+import io.braid.log.read.OrderedBatch;
+import io.braid.log.read.OrderedLog;
+import io.braid.log.read.PartitionProducers;
+import io.braid.log.read.ReadableRecords;
+import io.braid.log.read.SegmentSpan;
+import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.EpochTable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Takes the snapshots of a simulated shard that the shipped fetch and view code reads. Modeled on {@code ShardReads}. */
+final class SimReads implements Shards.Snapshots {
+    private final SimShard shard;
+    private final ShardReplica replica;
+    private ViewMarks marks;
+    private int marksEpoch = -2;
+
+    SimReads(SimShard shard) {
+        this.shard = shard;
+        this.replica = shard.replica();
+    }
+
+    @Override
+    public PartitionSnapshot of(Uuid topicId, int partition, int clientLeaderEpoch, FetchInterest interest) {
+        int row = replica.find(topicId, partition);
+        if (!replica.leads() || row < 0) {
+            return snapshot(0, 0, 0, AbortedRanges.NONE, Optional.empty());
+        }
+        return snapshot(
+                replica.logStartOffset(row),
+                replica.highWatermark(row),
+                replica.lastStableOffset(row),
+                shard.store().transactions().aborted(row),
+                Optional.empty());
+    }
+
+    @Override
+    public PartitionSnapshot whole(
+            Uuid topicId,
+            int clientLeaderEpoch,
+            long fromOffset,
+            Function<WholeLog, ReadableRecords> reading,
+            FetchInterest interest) {
+        if (!replica.leads()) {
+            return of(topicId, 0, clientLeaderEpoch, interest);
+        }
+        SimStore store = shard.store();
+        Entries entries = new Entries(List.copyOf(store.entries()));
+        LogStarts starts = entries.offsets().lsn(fromOffset) >= replica.logStartsTakenBelow()
+                ? LogStarts.ZERO
+                : replica.logStarts();
+        WholeLog whole = new WholeLog(
+                shard.shardId(),
+                entries,
+                store.epochs().copy(),
+                store.transactions().isEmpty(),
+                starts,
+                marks(entries));
+        long committed = whole.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
+        return snapshot(
+                whole.startOffset(), committed, committed, AbortedRanges.NONE, Optional.of(reading.apply(whole)));
+    }
+
+    private ViewMarks marks(Entries entries) {
+        if (marksEpoch != replica.leaderEpoch()) {
+            marksEpoch = replica.leaderEpoch();
+            EpochTable epochs = shard.store().epochs();
+            marks = new ViewMarks(entries.offsets()
+                    .of(epochs.latestEpoch() == marksEpoch ? epochs.latestStartLsn() : entries.nextLsn()));
+        }
+        return marks;
+    }
+
+    private PartitionSnapshot snapshot(
+            long logStart,
+            long highWatermark,
+            long lastStable,
+            AbortedRanges aborted,
+            Optional<ReadableRecords> records) {
+        Errors error = replica.leads() ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
+        return new PartitionSnapshot(
+                error,
+                replica.leaderEpoch(),
+                logStart,
+                highWatermark,
+                lastStable,
+                aborted,
+                replica.settled(),
+                replica.leads(),
+                records);
+    }
+
+    @Override
+    public PartitionSnapshot readable(Uuid topicId, int partition, int clientLeaderEpoch, FetchInterest interest) {
+        throw new UnsupportedOperationException("simulated clients do not fetch from followers");
+    }
+
+    @Override
+    public List<HeldPartition> held() {
+        throw new UnsupportedOperationException("simulated clients do not list offsets");
+    }
+
+    @Override
+    public Optional<PartitionProducers> producers(Uuid topicId, int partition) {
+        throw new UnsupportedOperationException("simulated clients do not describe producers");
+    }
+
+    /** A snapshot of a log in memory. */
+    private static final class Entries implements OrderedLog {
+        private final List<LogEntry> log;
+        private final LogOffsets offsets;
+
+        Entries(List<LogEntry> log) {
+            this.log = log;
+            this.offsets = Lsns.offsets(log);
+        }
+
+        @Override
+        public LogOffsets offsets() {
+            return offsets;
+        }
+
+        @Override
+        public long firstLsn() {
+            return 0;
+        }
+
+        @Override
+        public long startLsn() {
+            return 0;
+        }
+
+        @Override
+        public Optional<SegmentSpan> spanFrom(long offset) {
+            return offsets.lsn(offset) < nextLsn()
+                    ? Optional.of(SegmentSpan.withoutSegment(0, nextLsn(), offsets))
+                    : Optional.empty();
+        }
+
+        @Override
+        public Optional<SegmentSpan> spanBefore(long offset) {
+            return offset > 0 ? spanFrom(offset - 1) : Optional.empty();
+        }
+
+        /** The topics of the simulated view are never compacted. */
+        @Override
+        public void checkNotCompacted() {}
+
+        @Override
+        public long nextLsn() {
+            return Lsns.end(log);
+        }
+
+        @Override
+        public long read(
+                LogOrderReader reader,
+                long fromOffset,
+                long endOffset,
+                int maxBytes,
+                LogOrderReader.Topics topics,
+                LogOrderReader.Sink sink)
+                throws IOException {
+            OrderedBatch batch = new OrderedBatch();
+            for (LogEntry entry : Lsns.batches(log, offsets, fromOffset, endOffset)) {
+                ExpectedBatches expected = new ExpectedBatches();
+                expected.add(entry.idMsb(), entry.idLsb(), entry.partition());
+                topics.expect(expected);
+                long offset = offsets.of(entry.lsn());
+                batch.set(
+                        offset,
+                        entry.idMsb(),
+                        entry.idLsb(),
+                        entry.partition(),
+                        entry.payload(),
+                        0,
+                        entry.payload().remaining());
+                if (topics.contains(entry.idMsb(), entry.idLsb()) && !sink.take(batch)) {
+                    return Math.max(fromOffset, offset);
+                }
+            }
+            return endOffset;
+        }
+
+        @Override
+        public Optional<OffsetAndTimestamp> find(
+                LogOrderReader reader, long timestampMs, long endOffset, LogOrderReader.Topics topics) {
+            throw new UnsupportedOperationException("simulated clients do not search by timestamp");
+        }
+    }
+}
