@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -104,8 +105,18 @@ class FetchRoundsTest {
             FetchResponseData first = connection.call(ApiKeys.FETCH, BY_ID, request(0, -1, view.at(0)));
             long end = view.in(first).findFirst().orElseThrow().highWatermark();
             send(filler);
-            FetchResponseData skipped =
-                    connection.call(ApiKeys.FETCH, BY_ID, request(0, 0, filler.at(0), view.at(end)));
+            try (KafkaProducer<byte[], byte[]> aborting = node.producer("transactional.id", "aborting")) {
+                aborting.initTransactions();
+                aborting.beginTransaction();
+                aborting.send(new ProducerRecord<>(source.name(), new byte[1])).get();
+                aborting.abortTransaction();
+            }
+            // The aborted record makes the reader scan ahead and send a skip batch.
+            FetchResponseData skipped;
+            do {
+                skipped = connection.call(ApiKeys.FETCH, BY_ID, request(0, 0, filler.at(0), view.at(end)));
+            } while (view.batchesIn(skipped).isEmpty());
+            assertThat(view.batchesIn(skipped)).containsExactly(0);
             int session = skipped.sessionId();
 
             FetchResponseData full = connection.call(
@@ -202,6 +213,7 @@ class FetchRoundsTest {
 
     private static FetchRequestData request(int session, int epoch, FetchTopic... topics) {
         return new FetchRequestData()
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setSessionId(session)
                 .setSessionEpoch(epoch)
                 .setTopics(List.of(topics));
