@@ -29,7 +29,7 @@ final class RetentionWorkload implements Workload {
 
     RetentionWorkload(SimCluster cluster) {
         this.cluster = cluster;
-        this.retentionMs = cluster.chance.between(1_000, 15_000);
+        this.retentionMs = cluster.chance.between(1_000, 30_000);
     }
 
     /** The brokers act in {@link #tick}. */

@@ -17,6 +17,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 final class ViewConsumer {
     private static final int LARGE_BYTES = 16 << 10;
     private static final int SEEK_PERCENT = 12;
+    /** After a skip, the broker holds scan progress that a seek must invalidate. */
+    private static final int SEEK_AFTER_SKIP_PERCENT = 50;
 
     private final SimCluster cluster;
     private final SimClient client;
@@ -30,6 +32,7 @@ final class ViewConsumer {
 
     private int inFlight;
     private boolean progress;
+    private boolean skipped;
 
     /** A connection and the broker's fetch session for it. */
     private final class Session {
@@ -67,7 +70,9 @@ final class ViewConsumer {
 
     private void poll() {
         Optional<TopicImage> view = client.image().topic(ViewWorkload.VIEW);
-        if (!cluster.mended() && cluster.chance.percent(SEEK_PERCENT)) {
+        boolean seeks = !cluster.mended() && cluster.chance.percent(skipped ? SEEK_AFTER_SKIP_PERCENT : SEEK_PERCENT);
+        skipped = false;
+        if (seeks) {
             seekBack();
         }
         Map<Integer, Map<Integer, Long>> byLeader = new TreeMap<>();
@@ -79,7 +84,7 @@ final class ViewConsumer {
             client.refresh(); // also finds partitions that were added
         }
         inFlight = byLeader.size();
-        byLeader.forEach((leader, offsets) -> fetch(view.orElseThrow(), leader, offsets));
+        byLeader.forEach((leader, offsets) -> fetch(view.orElseThrow(), leader, offsets, limit(seeks ? 80 : 40)));
         if (byLeader.isEmpty()) {
             pollLater();
         }
@@ -98,11 +103,11 @@ final class ViewConsumer {
         return visited.get(visited.size() - 1);
     }
 
-    private void fetch(TopicImage view, int leader, Map<Integer, Long> offsets) {
+    private void fetch(TopicImage view, int leader, Map<Integer, Long> offsets, int maxBytes) {
         Session session = sessions.compute(
                 leader, (id, known) -> known == null || known.connection.closed() ? new Session(id) : known);
-        int maxBytes = limit();
-        int partitionMaxBytes = limit();
+
+        int partitionMaxBytes = limit(40);
         session.connection.<List<SimulatedFetchSession.Result>>call(
                 (broker, respond) ->
                         session.on(broker).fetch(view.id(), offsets, committed, maxBytes, partitionMaxBytes, respond),
@@ -116,8 +121,10 @@ final class ViewConsumer {
                 });
     }
 
-    private int limit() {
-        return cluster.mended() || cluster.chance.percent(60) ? LARGE_BYTES : (int) cluster.chance.between(1, 400);
+    private int limit(int smallPercent) {
+        return !cluster.mended() && cluster.chance.percent(smallPercent)
+                ? (int) cluster.chance.between(1, 200)
+                : LARGE_BYTES;
     }
 
     private void onResult(TopicImage view, SimulatedFetchSession.Result result) {
@@ -133,6 +140,7 @@ final class ViewConsumer {
         } else if (next > from) {
             positions.get(partition).add(next);
             progress = true;
+            skipped |= !result.records().records().iterator().hasNext();
         }
     }
 
