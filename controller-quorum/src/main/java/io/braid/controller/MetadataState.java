@@ -49,9 +49,13 @@ public final class MetadataState {
         return new Applied(new MetadataState(next, nextRequests), decision.records(), result);
     }
 
-    /** A broker's session takes its incarnation for its client id, so the old one's results will not be asked for. */
+    /**
+     * Drops the results of a restarted broker's previous incarnation, as release 0.2.0 does. A delayed duplicate of one of its commands is
+     * then applied again, so newer metadata versions keep the results until the table evicts them.
+     */
     private RequestTable forgetOldIncarnation(Command command) {
-        if (!(command instanceof Command.RegisterBroker register)) {
+        if (image.metadataVersion() >= MetadataVersion.RESULTS_OUTLIVE_RESTARTS
+                || !(command instanceof Command.RegisterBroker register)) {
             return requests;
         }
         Optional<BrokerImage> old = image.broker(register.brokerId());

@@ -38,6 +38,8 @@ public final class MetadataVersion {
     public static final short SELECTIVE_VIEWS = 9;
     /** From this level on, ETags, event ids and cursors in HTTP responses include the topic id. */
     public static final short HTTP_TOPIC_IDS = 9;
+    /** From this level on, controllers still recognize duplicate commands of a broker after it has restarted. */
+    public static final short RESULTS_OUTLIVE_RESTARTS = 9;
 
     /** The newest that this code can work with. */
     public static final short LATEST = DEFERRED_MARKERS;

@@ -69,6 +69,25 @@ class MetadataStateTest {
         assertThat(state.requests().size()).isEqualTo(before);
     }
 
+    @Test
+    void delayedDuplicateIsNotAppliedAgainAfterItsBrokerRestarted() {
+        MetadataState state = apply(
+                MetadataState.EMPTY, 1, 0, 0, new Command.CreateCluster("c", MetadataVersion.RESULTS_OUTLIVE_RESTARTS));
+        Uuid first = new Uuid(10, 10);
+        Uuid second = new Uuid(11, 11);
+        Proposal cordon = new Proposal(new RequestId(first, 1, 1), new Command.CordonBroker(1, true));
+        state = state.apply(2, new Proposal(new RequestId(first, 0, 0), registration(1, first)))
+                .state();
+        MetadataState.Applied original = state.apply(3, cordon);
+        state = apply(original.state(), 4, 1, 1, new Command.CordonBroker(1, false));
+        state = state.apply(5, new Proposal(new RequestId(second, 0, 0), registration(1, second)))
+                .state();
+
+        assertThat(original.records()).isNotEmpty();
+        assertThat(state.image().broker(1).orElseThrow().incarnation()).isEqualTo(second);
+        assertThat(state.apply(6, cordon).records()).isEmpty();
+    }
+
     private static MetadataState apply(MetadataState state, long index, long sequence, long below, Command command) {
         return state.apply(index, new Proposal(new RequestId(CLIENT, sequence, below), command))
                 .state();
