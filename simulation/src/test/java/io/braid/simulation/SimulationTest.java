@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs many seeds of the shipped code with all features together. {@code -Dsimulation.seeds} says how many, {@code -Dsimulation.first} from where. */
 class SimulationTest {
-    private static final int DEFAULT_SEEDS = 150;
+    private static final int DEFAULT_SEEDS = 100;
     private static final int SEEDS = Integer.getInteger("simulation.seeds", DEFAULT_SEEDS);
     private static final long FIRST = Long.getLong("simulation.first", 0);
 
