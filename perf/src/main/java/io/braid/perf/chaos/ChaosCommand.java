@@ -115,6 +115,12 @@ public final class ChaosCommand implements Callable<Integer> {
     private boolean noTransactions;
 
     @Option(
+            names = "--no-mix",
+            description = "Omits the feature mix: views, rules, retention, compaction, topic deletion and conditional"
+                    + " appends.")
+    private boolean noMix;
+
+    @Option(
             names = "--gateways",
             description = "All clients are behind gateways: each reaches one node, which passes on what others lead.")
     private boolean gateways;
@@ -324,7 +330,16 @@ public final class ChaosCommand implements Callable<Integer> {
                 rate,
                 !noTransactions && planted == PlantedBug.NONE,
                 gateways || planted == PlantedBug.SENT_TWICE,
+                !noMix && mixApplies(planted),
                 settings);
+    }
+
+    /** The mix needs Braid's features, and it would distort the pauses that plans and scenarios measure. */
+    private boolean mixApplies(PlantedBug planted) {
+        return planted == PlantedBug.NONE
+                && scenarios.kafkaHome.isEmpty()
+                && scenarios.plans == null
+                && scenarios.scenario.equals(ScenarioOptions.CHAOS);
     }
 
     private Path braid() {

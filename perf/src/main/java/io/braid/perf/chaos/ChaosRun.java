@@ -1,5 +1,6 @@
 package io.braid.perf.chaos;
 
+import io.braid.perf.chaos.clock.NodeClocks;
 import io.braid.perf.chaos.cluster.BraidMachines;
 import io.braid.perf.chaos.cluster.ClusterAdmin;
 import io.braid.perf.chaos.cluster.ShardMoves;
@@ -13,6 +14,7 @@ import io.braid.perf.chaos.history.Op;
 import io.braid.perf.chaos.load.Load;
 import io.braid.perf.chaos.load.LoadPlan;
 import io.braid.perf.chaos.load.TransactionalLoad;
+import io.braid.perf.chaos.mix.Mix;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
@@ -68,27 +70,47 @@ final class ChaosRun {
             Runtime.getRuntime().addShutdownHook(hook);
             history.note(Op.Note.Kind.RUN, "chaos", plan.replay());
             log.accept("starts " + plan.nodes() + " nodes in " + plan.directory());
+            Optional<NodeClocks> clocks = installClocks(cluster);
             cluster.start();
             try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
-                return breakIt(cluster, admin, history);
+                return breakIt(cluster, admin, clocks, history);
             } finally {
                 Runtime.getRuntime().removeShutdownHook(hook);
             }
         }
     }
 
-    private Map<Fault, Integer> breakIt(LocalCluster cluster, ClusterAdmin admin, HistoryFile history)
+    /** Returns empty if the run has no clock jumps, or if they are impossible on this machine. */
+    private Optional<NodeClocks> installClocks(LocalCluster cluster) throws IOException {
+        if (plan.kafkaHome().isPresent() || !wantedFaults().contains(Fault.CLOCK)) {
+            return Optional.empty();
+        }
+        Optional<String> obstacle = NodeClocks.obstacle(plan.directory());
+        if (obstacle.isPresent()) {
+            log.accept("no clock jumps: " + obstacle.get());
+            return Optional.empty();
+        }
+        NodeClocks clocks = new NodeClocks(plan.directory(), cluster.size());
+        for (int node = 1; node <= cluster.size(); node++) {
+            cluster.appendToEnvironment(node, "BRAID_JVM_OPTS", clocks.jvmOption(node));
+        }
+        return Optional.of(clocks);
+    }
+
+    private Map<Fault, Integer> breakIt(
+            LocalCluster cluster, ClusterAdmin admin, Optional<NodeClocks> clocks, HistoryFile history)
             throws IOException, InterruptedException {
         admin.createTopic(RunPlan.TOPIC, plan.partitions(), plan.replicas(), plan.minInSync());
         FaultLog done = new FaultLog(history, log);
         Optional<BraidMachines> braid =
                 Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
         Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
-        Optional<BraidFaults> beyond = braid.map(each -> new BraidFaults(each, admin, moves.get(), done));
+        Optional<BraidFaults> beyond = braid.map(each -> new BraidFaults(each, admin, moves.get(), clocks, done));
         Nemesis nemesis = new Nemesis(cluster, admin, beyond, done);
         try (Load load = new Load(load(cluster), history);
                 TransactionalLoad transactions =
-                        new TransactionalLoad(clients(cluster), RunPlan.TOPIC, history, plan.seed())) {
+                        new TransactionalLoad(clients(cluster), RunPlan.TOPIC, history, plan.seed());
+                Mix mix = new Mix(clients(cluster), cluster.gateways(), history)) {
             load.start();
             if (plan.transactions()) {
                 for (String topic : transactions.topics()) {
@@ -96,10 +118,14 @@ final class ChaosRun {
                 }
                 transactions.start();
             }
+            if (plan.mix()) {
+                admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
+                mix.start(plan.seed(), plan.transactions());
+            }
             if (plan.plant() == PlantedBug.UNCLEAN) {
                 new UncleanElection(braid.orElseThrow(), admin, history, log).run(RunPlan.TOPIC);
             } else {
-                Set<Fault> faults = possible(moves);
+                Set<Fault> faults = possible(moves, clocks.isPresent());
                 Schedule schedule = Schedule.of(plan.seed(), plan.nodes(), plan.lengthMs(), faults);
                 nemesis.run(schedule, () -> {
                     lookAfter(cluster, history);
@@ -108,12 +134,16 @@ final class ChaosRun {
             }
             log.accept("mends everything, and waits");
             nemesis.mendAll();
+            mix.stop(); // Leaves the processors to the recovery.
             awaitWhole(cluster, admin, history);
             load.stopWriting();
             log.accept("reads everything once more");
             load.readAll(RECOVERY);
             if (plan.transactions()) {
                 transactions.readAll(RECOVERY);
+            }
+            if (plan.mix()) {
+                mix.readAll(RECOVERY);
             }
             lookAfter(cluster, history);
         }
@@ -148,13 +178,15 @@ final class ChaosRun {
         }
     }
 
+    private Set<Fault> wantedFaults() {
+        return plan.plant() == PlantedBug.NONE ? plan.faults() : plan.plant().faults();
+    }
+
     /** Without those that cannot be done here, which are told. */
-    private Set<Fault> possible(Optional<ShardMoves> moves) throws IOException, InterruptedException {
-        Set<Fault> wanted =
-                plan.plant() == PlantedBug.NONE ? plan.faults() : plan.plant().faults();
+    private Set<Fault> possible(Optional<ShardMoves> moves, boolean clocks) throws IOException, InterruptedException {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
-        for (Fault fault : wanted) {
-            if (moves.isEmpty() && !fault.ofProcesses()) {
+        for (Fault fault : wantedFaults()) {
+            if ((moves.isEmpty() && !fault.ofProcesses()) || (fault == Fault.CLOCK && !clocks)) {
                 continue;
             }
             if (fault.ofTheNetwork() && !BraidMachines.networkCanBeCut()) {
@@ -227,8 +259,12 @@ final class ChaosRun {
         settings.put("group.initial.rebalance.delay.ms", "500");
         settings.put("group.consumer.session.timeout.ms", "6000");
         settings.put("group.consumer.heartbeat.interval.ms", "1000");
+        if (plan.mix()) {
+            settings.putAll(Mix.NODE_SETTINGS);
+        }
         settings.putAll(plan.settings());
-        BraidMachines.Gateways gateways = plan.gateways() ? BraidMachines.Gateways.SOUND : BraidMachines.Gateways.NONE;
+        BraidMachines.Gateways gateways =
+                plan.gateways() || plan.mix() ? BraidMachines.Gateways.SOUND : BraidMachines.Gateways.NONE;
         return new BraidMachines.Setup(
                 plan.braid(),
                 plan.directory(),

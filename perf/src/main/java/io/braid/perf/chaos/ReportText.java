@@ -25,6 +25,14 @@ final class ReportText {
                 report.failed(),
                 report.unknown());
         line(text, "read %,d in %,d polls; %,d commits", report.read(), report.polls(), report.commits());
+        if (!report.mix().isEmpty()) {
+            line(
+                    text,
+                    "feature mix: %s",
+                    report.mix().entrySet().stream()
+                            .map(count -> String.format("%,d %s", count.getValue(), count.getKey()))
+                            .collect(Collectors.joining(", ")));
+        }
         if (!faults.isEmpty()) {
             line(
                     text,
@@ -64,6 +72,7 @@ final class ReportText {
         members.put("read", report.read());
         members.put("polls", report.polls());
         members.put("commits", report.commits());
+        members.put("mix", report.mix());
         Map<String, Object> done = new LinkedHashMap<>();
         faults.forEach((fault, times) -> done.put(fault.text(), times));
         members.put("faults", done);

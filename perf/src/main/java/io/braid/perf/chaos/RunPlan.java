@@ -19,6 +19,7 @@ import java.util.Set;
  * @param rate records a second
  * @param transactions whether there are transactions beside the other load
  * @param gateways whether all clients reach one node at a time, which passes on what others lead
+ * @param mix whether the feature mix runs alongside the other load
  * @param settings of every node, over those that suit a short run
  */
 record RunPlan(
@@ -36,6 +37,7 @@ record RunPlan(
         int rate,
         boolean transactions,
         boolean gateways,
+        boolean mix,
         Map<String, String> settings) {
 
     static final String TOPIC = "chaos";
@@ -72,6 +74,9 @@ record RunPlan(
         }
         if (gateways && plant == PlantedBug.NONE) {
             command.append(" --gateways");
+        }
+        if (!mix && plant == PlantedBug.NONE && kafkaHome.isEmpty()) {
+            command.append(" --no-mix");
         }
         kafkaHome.ifPresent(home -> command.append(" --kafka-home ").append(home));
         settings.forEach((key, value) ->

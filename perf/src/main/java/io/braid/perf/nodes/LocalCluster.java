@@ -97,6 +97,11 @@ public class LocalCluster implements NodeCluster {
         launch(node, List.of());
     }
 
+    /** Appends a word to an environment variable of a node, for all later starts. */
+    public void appendToEnvironment(int node, String name, String word) {
+        nodes.get(node).appendToEnvironment(name, word);
+    }
+
     /** With further arguments of the command. */
     public void launch(int node, List<String> more) throws IOException {
         nodes.get(node).launch(more);

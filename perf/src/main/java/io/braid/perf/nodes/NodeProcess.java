@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +33,15 @@ final class NodeProcess {
     /** @param readyText what it writes when it serves */
     NodeProcess(List<String> command, Map<String, String> environment, Path log, String readyText) {
         this.command = List.copyOf(command);
-        this.environment = Map.copyOf(environment);
+        this.environment = new HashMap<>(environment);
         this.log = log;
         this.readyText = readyText;
+    }
+
+    /** Appends a word to an environment variable, for all later starts. */
+    void appendToEnvironment(String name, String word) {
+        String inherited = System.getenv().getOrDefault(name, "");
+        environment.put(name, environment.getOrDefault(name, inherited) + " " + word);
     }
 
     /** With further arguments. */

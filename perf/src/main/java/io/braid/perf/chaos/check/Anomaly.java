@@ -44,7 +44,17 @@ public enum Anomaly {
     /** A node ended by itself. */
     NODE_DIED,
     /** With all faults mended, the cluster or a client did not recover in time. */
-    NOT_RECOVERED;
+    NOT_RECOVERED,
+    /** A read_committed reader returned a record before the producer requested the commit. */
+    UNCOMMITTED_READ,
+    /** A record was acknowledged while an earlier record of its producer and partition, which is not stored, was in flight. */
+    SEND_GAP,
+    /** A key of a compacted topic ends with a value that a committed record or tombstone replaced. */
+    STALE_KEY,
+    /** A conditional append was stored at another offset than it required, or two of them won the same offset. */
+    IGNORED_CONDITION,
+    /** The final reading returned a record of a deleted topic. */
+    DELETED_READ;
 
     /** As in reports: {@code lost-write}. */
     public String text() {

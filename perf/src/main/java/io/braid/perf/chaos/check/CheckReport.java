@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param calmPauseMs the longest of any partition before the first fault
  * @param errors what clients were told since the first fault, or ever if there was none, by text, with how often
  * @param calmErrors the same before the first fault
+ * @param mix operations of the feature mix by kind, and the records that retention and compaction removed; empty without the mix
  * @param anomalies how often each was found; empty when all is well
  * @param examples the first few of each
  */
@@ -34,6 +35,7 @@ public record CheckReport(
         long calmPauseMs,
         Map<String, Long> errors,
         Map<String, Long> calmErrors,
+        Map<String, Long> mix,
         Map<Anomaly, Long> anomalies,
         Map<Anomaly, List<String>> examples) {
     public CheckReport {
@@ -41,6 +43,7 @@ public record CheckReport(
         pausedAtMs = new TreeMap<>(pausedAtMs);
         errors = new TreeMap<>(errors);
         calmErrors = new TreeMap<>(calmErrors);
+        mix = new TreeMap<>(mix);
         anomalies = new TreeMap<>(anomalies);
         examples = new TreeMap<>(examples);
     }

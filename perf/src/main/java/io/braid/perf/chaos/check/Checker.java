@@ -29,6 +29,7 @@ public final class Checker implements OpVisitor {
 
     private final Anomalies anomalies = new Anomalies();
     private final TransactionHistory transactions = new TransactionHistory();
+    private final MixChecker mix = new MixChecker();
     private final Map<Integer, PartitionLog> logs = new TreeMap<>();
     private final Map<Integer, ProducerSends> producers = new TreeMap<>();
     private final Map<Reader, Cursor> cursors = new HashMap<>();
@@ -138,6 +139,11 @@ public final class Checker implements OpVisitor {
     }
 
     @Override
+    public void onEvent(Op.Event event) {
+        mix.add(event);
+    }
+
+    @Override
     public void onNote(Op.Note note) {
         String text = note.process() + " at " + note.atMs() + " ms: " + note.text();
         switch (note.kind()) {
@@ -165,6 +171,7 @@ public final class Checker implements OpVisitor {
         logs.forEach(this::judgeOrder);
         producers.forEach(this::judgeSends);
         transactions.judge(anomalies);
+        Map<String, Long> mixCounts = mix.judge(anomalies);
         Map<Integer, WritePauses.Pause> longest = pauses.longest();
         return new CheckReport(
                 sends.values().stream().mapToLong(n -> n).sum(),
@@ -182,6 +189,7 @@ public final class Checker implements OpVisitor {
                 pauses.calmMs(),
                 errors,
                 calmErrors,
+                mixCounts,
                 anomalies.counts(),
                 anomalies.examples());
     }

@@ -58,4 +58,7 @@ public final class PhaseLatencies implements OpVisitor {
 
     @Override
     public void onEnd(Op.End end) {}
+
+    @Override
+    public void onEvent(Op.Event event) {}
 }

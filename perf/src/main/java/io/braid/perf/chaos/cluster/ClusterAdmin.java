@@ -32,6 +32,7 @@ public final class ClusterAdmin implements AutoCloseable {
     private static final long HEARD_MS = 3_000;
 
     private final Admin admin;
+    private final List<String> ignoredPrefixes = new ArrayList<>();
 
     public ClusterAdmin(Brokers brokers) {
         Map<String, Object> settings = brokers.forKafka();
@@ -39,6 +40,11 @@ public final class ClusterAdmin implements AutoCloseable {
         settings.put("request.timeout.ms", 5_000);
         settings.put("default.api.timeout.ms", 10_000);
         admin = Admin.create(settings);
+    }
+
+    /** Excludes topics from {@link #awaitInSync} that may be deleted at any moment. Other topics must cover their shards. */
+    public void ignoreTopics(String prefix) {
+        ignoredPrefixes.add(prefix);
     }
 
     /** Makes the topic of the run; nodes that have just started may take their time. */
@@ -178,8 +184,11 @@ public final class ClusterAdmin implements AutoCloseable {
         if (topics.isEmpty() || topics.get().isEmpty()) {
             return Optional.of("topics cannot be listed");
         }
+        List<String> names = topics.get().stream()
+                .filter(topic -> ignoredPrefixes.stream().noneMatch(topic::startsWith))
+                .toList();
         Optional<Map<String, TopicDescription>> described =
-                ask(admin.describeTopics(topics.get()).allTopicNames()).value();
+                ask(admin.describeTopics(names).allTopicNames()).value();
         if (described.isEmpty()) {
             return Optional.of("topics cannot be described");
         }

@@ -1,5 +1,6 @@
 package io.braid.perf.chaos.fault;
 
+import io.braid.perf.chaos.clock.NodeClocks;
 import io.braid.perf.chaos.cluster.BraidMachines;
 import io.braid.perf.chaos.cluster.ClusterAdmin;
 import io.braid.perf.chaos.cluster.ShardMoves;
@@ -16,18 +17,23 @@ public final class BraidFaults {
     private final BraidMachines cluster;
     private final ClusterAdmin admin;
     private final ShardMoves moves;
+    private final Optional<NodeClocks> clocks;
     private final FaultLog log;
 
-    public BraidFaults(BraidMachines cluster, ClusterAdmin admin, ShardMoves moves, FaultLog log) {
+    /** @param clocks required if the schedule has clock jumps */
+    public BraidFaults(
+            BraidMachines cluster, ClusterAdmin admin, ShardMoves moves, Optional<NodeClocks> clocks, FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
         this.moves = moves;
+        this.clocks = clocks;
         this.log = log;
     }
 
-    /** Connects whatever is not. */
+    /** Restores all links and synchronizes the clocks. */
     void mendAll() {
         cluster.links().mendAll();
+        clocks.ifPresent(NodeClocks::synchronize);
     }
 
     /**
@@ -43,6 +49,7 @@ public final class BraidFaults {
                 return fillDisk(step);
             }
             case WIPE -> wipe(step);
+            case CLOCK -> shiftClock(step);
             default -> throw new IllegalArgumentException(step.toString());
         }
         return 0;
@@ -107,6 +114,14 @@ public final class BraidFaults {
             cluster.links().mend(step.node(), other);
             cluster.links().mend(other, step.node());
         }
+    }
+
+    /** Prefers small offsets: retention stands still on a node whose clock is far behind. */
+    private void shiftClock(Step step) {
+        double share = step.chance() / (double) Integer.MAX_VALUE;
+        long offsetMs = NodeClocks.MAX_AHEAD_MS - (long) (share * share * NodeClocks.MAX_SKEW_MS);
+        log.note(step, String.format("sets the clock offset of node %d to %+d ms", step.node(), offsetMs));
+        clocks.orElseThrow().set(step.node(), offsetMs);
     }
 
     private int fillDisk(Step step) throws IOException, InterruptedException {

@@ -21,7 +21,8 @@ public enum Fault {
     ELECT(4, 0, 1, "leadership goes to the preferred leaders"),
     MOVE(4, 1_000, 8_000, "a shard gets other replicas"),
     DISK(2, 2_000, 8_000, "the last node has no room to write"),
-    WIPE(2, 0, 2_000, "a node loses its disk and comes back without data, its controller replaced");
+    WIPE(2, 0, 2_000, "a node loses its disk and comes back without data, its controller replaced"),
+    CLOCK(0, 0, 0, "the wall clock of a node jumps forward or back, every few seconds and alongside the other faults");
 
     private final int weight;
     private final int leastMs;

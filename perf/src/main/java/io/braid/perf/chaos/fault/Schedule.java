@@ -1,6 +1,7 @@
 package io.braid.perf.chaos.fault;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -30,13 +31,33 @@ public record Schedule(List<Step> steps, long lengthMs) {
      * @param nodes at least 1; faults between two nodes need 2
      */
     public static Schedule of(long seed, int nodes, long lengthMs, Set<Fault> faults) {
+        List<Step> steps = bouts(seed, nodes, lengthMs, faults);
+        if (faults.contains(Fault.CLOCK)) {
+            steps.addAll(clockJumps(seed, nodes, lengthMs));
+            steps.sort(Comparator.comparingLong(Step::atMs));
+        }
+        return new Schedule(steps, lengthMs);
+    }
+
+    /** Uses a separate generator, so that a seed gives the same bouts with and without clock jumps. */
+    private static List<Step> clockJumps(long seed, int nodes, long lengthMs) {
+        Random random = new Random(~seed);
+        List<Step> steps = new ArrayList<>();
+        for (long atMs = FIRST_MS; atMs < lengthMs; atMs += LEAST_GAP_MS + random.nextInt(MOST_GAP_MS - LEAST_GAP_MS)) {
+            steps.add(step(random, Fault.CLOCK, nodes, atMs));
+        }
+        return steps;
+    }
+
+    private static List<Step> bouts(long seed, int nodes, long lengthMs, Set<Fault> faults) {
         List<Fault> chosen = faults.stream()
+                .filter(f -> f != Fault.CLOCK)
                 .filter(f -> nodes > 1 || !f.ofTheNetwork())
                 .sorted()
                 .collect(Collectors.toList());
         List<Step> steps = new ArrayList<>();
         if (chosen.isEmpty()) {
-            return new Schedule(steps, lengthMs);
+            return steps;
         }
         Random random = new Random(seed);
         long atMs = FIRST_MS;
@@ -52,7 +73,7 @@ public record Schedule(List<Step> steps, long lengthMs) {
                 }
             }
             if (endMs > lengthMs) {
-                return new Schedule(steps, lengthMs);
+                return steps;
             }
             steps.addAll(bout);
             atMs = endMs + LEAST_GAP_MS + random.nextInt(MOST_GAP_MS - LEAST_GAP_MS);
@@ -60,7 +81,10 @@ public record Schedule(List<Step> steps, long lengthMs) {
     }
 
     private static Step step(Random random, List<Fault> faults, int nodes, long atMs) {
-        Fault fault = weighted(random, faults);
+        return step(random, weighted(random, faults), nodes, atMs);
+    }
+
+    private static Step step(Random random, Fault fault, int nodes, long atMs) {
         int node = 1 + random.nextInt(nodes);
         int other = nodes == 1 ? node : 1 + (node + random.nextInt(nodes - 1)) % nodes;
         // Short times are as telling as long ones: a session or an election that just does not run out.

@@ -2,6 +2,7 @@ package io.braid.perf.chaos.history;
 
 import io.braid.perf.measure.JsonLine;
 import io.braid.protocol.json.Json;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,9 +66,16 @@ public final class HistoryFormat {
                         string(m, "e"));
             case "found", "result" -> new Op.Found(at, f.equals("result"), partition(m), values(m, text));
             case "end" -> new Op.End(at, partition(m), number(m, "o"));
+            case "event" -> event(at, m);
             default ->
                 new Op.Note(at, Op.Note.Kind.valueOf(f.toUpperCase(Locale.ROOT)), string(m, "p"), string(m, "e"));
         };
+    }
+
+    private static Op.Event event(long at, Map<String, Object> m) {
+        Map<String, Object> fields = new HashMap<>(m);
+        fields.keySet().removeAll(List.of("f", "t", "p", "e"));
+        return new Op.Event(at, string(m, "p"), string(m, "e"), fields);
     }
 
     private static String string(Map<String, Object> m, String name) {
@@ -161,6 +169,30 @@ public final class HistoryFormat {
         @Override
         public void onEnd(Op.End end) {
             begin("end", end.atMs()).number("k", end.partition()).number("o", end.offset());
+        }
+
+        @Override
+        public void onEvent(Op.Event event) {
+            begin("event", event.atMs()).text("p", event.process()).text("e", event.kind());
+            event.fields().forEach((name, value) -> {
+                out.append(",\"").append(name).append("\":");
+                json(value);
+            });
+        }
+
+        private void json(Object value) {
+            if (value instanceof List<?> list) {
+                out.append('[');
+                for (int i = 0; i < list.size(); i++) {
+                    out.append(i == 0 ? "" : ",");
+                    json(list.get(i));
+                }
+                out.append(']');
+            } else if (value instanceof String text) {
+                Json.quote(text, out);
+            } else {
+                out.append(value);
+            }
         }
 
         @Override

@@ -1,6 +1,9 @@
 package io.braid.perf.chaos.history;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * One line of a history, written when the operation was complete. Times are milliseconds since the run began; partitions
@@ -122,6 +125,53 @@ public sealed interface Op {
         @Override
         public void to(OpVisitor visitor) {
             visitor.onEnd(this);
+        }
+    }
+
+    /**
+     * An operation of the feature mix. The workload that records a kind of event and the check that reads it agree on its fields.
+     *
+     * @param fields strings, integers and lists of them; the names f, t, p and e are reserved
+     */
+    record Event(long atMs, String process, String kind, Map<String, Object> fields) implements Op {
+        public Event {
+            Map<String, Object> copy = new TreeMap<>(fields);
+            copy.replaceAll((name, value) -> value instanceof Integer number ? (Object) number.longValue() : value);
+            fields = Collections.unmodifiableMap(copy);
+        }
+
+        public boolean has(String name) {
+            return fields.containsKey(name);
+        }
+
+        public long number(String name) {
+            return field(name, Long.class);
+        }
+
+        public String string(String name) {
+            return field(name, String.class);
+        }
+
+        public long[] numbers(String name) {
+            List<?> list = field(name, List.class);
+            return list.stream().mapToLong(Long.class::cast).toArray();
+        }
+
+        public List<String> strings(String name) {
+            List<?> list = field(name, List.class);
+            return list.stream().map(String.class::cast).toList();
+        }
+
+        private <T> T field(String name, Class<T> type) {
+            if (!type.isInstance(fields.get(name))) {
+                throw new IllegalArgumentException("missing or malformed field " + name + " in " + this);
+            }
+            return type.cast(fields.get(name));
+        }
+
+        @Override
+        public void to(OpVisitor visitor) {
+            visitor.onEvent(this);
         }
     }
 

@@ -17,5 +17,7 @@ public interface OpVisitor {
 
     void onEnd(Op.End end);
 
+    void onEvent(Op.Event event);
+
     void onNote(Op.Note note);
 }

@@ -11,11 +11,13 @@ public enum Outcome {
     /** It may have happened, may happen later, or never. */
     INFO;
 
-    String text() {
+    /** The name in a history. */
+    public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static Outcome parse(String text) {
+    /** The inverse of {@link #text}. */
+    public static Outcome parse(String text) {
         return valueOf(text.toUpperCase(Locale.ROOT));
     }
 }

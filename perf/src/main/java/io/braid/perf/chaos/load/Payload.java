@@ -6,12 +6,12 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 
 /** The bytes of a record: its value as text, a bar, and a filling that follows from the value. Bytes that differ anywhere are noticed. */
-final class Payload {
+public final class Payload {
 
     private Payload() {}
 
-    /** @param size in bytes; more if the value needs it */
-    static byte[] of(long value, int size) {
+    /** Returns a payload of the given size in bytes, or a larger one if the value needs more. */
+    public static byte[] of(long value, int size) {
         byte[] text = (Value.text(value) + "|").getBytes(StandardCharsets.US_ASCII);
         byte[] payload = Arrays.copyOf(text, Math.max(size, text.length));
         fill(payload, text.length, value);
@@ -19,7 +19,7 @@ final class Payload {
     }
 
     /** Empty if these bytes were never made by {@link #of}. */
-    static OptionalLong read(byte[] payload) {
+    public static OptionalLong read(byte[] payload) {
         int bar = 0;
         while (payload != null && bar < payload.length && payload[bar] != '|') {
             bar++;

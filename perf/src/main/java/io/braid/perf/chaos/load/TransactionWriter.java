@@ -13,7 +13,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** One transaction after the other on a thread of its own: a record to each of some partitions, most committed, some aborted. */
-final class TransactionWriter implements Runnable {
+public final class TransactionWriter implements Runnable {
     private static final int BYTES = 100;
     private static final int PAUSE_MS = 100;
 
@@ -92,7 +92,7 @@ final class TransactionWriter implements Runnable {
     }
 
     /** An answer that comes late is asked for again. */
-    static void commit(KafkaProducer<byte[], byte[]> producer) {
+    public static void commit(KafkaProducer<byte[], byte[]> producer) {
         for (int tries = 0; ; tries++) {
             try {
                 producer.commitTransaction();

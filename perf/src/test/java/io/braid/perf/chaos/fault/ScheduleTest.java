@@ -3,6 +3,7 @@ package io.braid.perf.chaos.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ class ScheduleTest {
         Schedule schedule = Schedule.of(1, 3, 30_000, ALL);
 
         assertThat(schedule.steps())
+                .filteredOn(step -> step.fault() != Fault.CLOCK)
                 .extracting(Step::toString)
                 .containsExactly(
                         "    4.0 s  cut              node 2 and 3 for 2.4 s",
@@ -34,6 +36,16 @@ class ScheduleTest {
                         "   17.9 s  cut              node 1 and 3 for 3.2 s",
                         "   25.0 s  elect            node 2 for 0.0 s",
                         "   25.0 s  kill-controller  node 2 for 0.2 s");
+    }
+
+    @Test
+    void clocksJumpThroughoutEveryRun() {
+        for (long seed = 0; seed < 50; seed++) {
+            assertThat(Schedule.of(seed, 3, 60_000, ALL).steps())
+                    .isSortedAccordingTo(Comparator.comparingLong(Step::atMs))
+                    .filteredOn(step -> step.fault() == Fault.CLOCK)
+                    .hasSizeGreaterThanOrEqualTo(8);
+        }
     }
 
     @Test
@@ -57,7 +69,7 @@ class ScheduleTest {
             for (Step step : steps) {
                 if (step.fault().alone()) {
                     assertThat(steps)
-                            .filteredOn(other -> !other.equals(step))
+                            .filteredOn(other -> !other.equals(step) && other.fault() != Fault.CLOCK)
                             .noneMatch(other -> other.atMs() <= step.endMs() && other.endMs() >= step.atMs());
                 }
             }
@@ -78,7 +90,7 @@ class ScheduleTest {
                 "kill,pause|kill,pause",
                 "all|all",
                 "none|none",
-                "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move",
+                "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move,clock",
                 "all,-kill,kill|all"
             })
     void faultsAreReadAsTheyAreWritten(String text, String again) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,10 @@ class HistoryFormatTest {
                 Arguments.of(
                         new Op.Found(9, false, 3, List.of(Value.of(3, 7))), "{'f':'found','t':9,'k':3,'v':['3.7']}"),
                 Arguments.of(new Op.Found(9, true, 3, List.of()), "{'f':'result','t':9,'k':3,'v':[]}"),
+                Arguments.of(
+                        new Op.Event(
+                                9, "r", "read", Map.of("k", 3, "o", List.of(4L, 7L), "v", List.of("1.2"), "x", "y")),
+                        "{'f':'event','t':9,'p':'r','e':'read','k':3,'o':[4,7],'v':['1.2'],'x':'y'}"),
                 Arguments.of(new Op.End(1, 4, 12), "{'f':'end','t':1,'k':4,'o':12}"),
                 Arguments.of(
                         new Op.Note(1, Op.Note.Kind.OUT_OF_RANGE, "r1", "x"),
