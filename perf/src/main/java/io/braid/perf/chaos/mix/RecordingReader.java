@@ -67,8 +67,10 @@ final class RecordingReader implements AutoCloseable {
         records.nextOffsets().forEach((partition, next) -> {
             Map<String, Object> fields = fields(records.records(partition));
             fields.putAll(Map.of("source", partition.topic(), "k", partition.partition(), "isolation", isolation));
-            fields.putAll(Map.of("from", positions.get(partition), "to", next.offset()));
-            positions.put(partition, next.offset());
+            // The consumer ignores a batch that ends before its position, but still reports that batch's end.
+            long to = Math.max(positions.get(partition), next.offset());
+            fields.putAll(Map.of("from", positions.get(partition), "to", to));
+            positions.put(partition, to);
             history.add(new Op.Event(atMs, process, "read", fields));
         });
     }
