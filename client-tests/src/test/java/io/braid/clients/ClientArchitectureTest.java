@@ -115,6 +115,8 @@ class ClientArchitectureTest {
     static final ArchRule routingIsPure = classes()
             .that()
             .resideInAPackage("io.braid.client.routing..")
+            .and()
+            .doNotHaveSimpleName("package-info") // it carries @Internal
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
