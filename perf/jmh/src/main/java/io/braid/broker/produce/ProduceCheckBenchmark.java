@@ -22,7 +22,7 @@ public class ProduceCheckBenchmark {
 
     @Benchmark
     public PartitionAppend check() {
-        PartitionProduce partition = new PartitionProduce(sent);
+        PartitionProduce partition = new PartitionProduce(sent, false);
         partition.goesTo(topic, 1, settings);
         if (!partition.mustUnpack()) {
             partition.check(true, true, null, false, 1_700_000_000_000L);
