@@ -2,7 +2,6 @@ package io.braid.perf.chaos.cluster;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -120,12 +119,12 @@ final class LinkProxy implements AutoCloseable {
         boolean arrives = true;
         try {
             InputStream source = in.getInputStream();
-            OutputStream sink = out.getOutputStream();
             int bytes;
             while ((bytes = read(source, chunk)) >= 0 && !pair.oneLeft().get()) {
                 arrives = links.pass(from, to, lane) && arrives;
                 if (arrives) {
-                    sink.write(chunk, 0, bytes);
+                    // Not obtained in advance: the other pump may close that socket before this one starts.
+                    out.getOutputStream().write(chunk, 0, bytes);
                 }
             }
             arrives = links.pass(from, to, lane) && arrives;
