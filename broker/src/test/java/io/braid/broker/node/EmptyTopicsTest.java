@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -123,11 +124,15 @@ class EmptyTopicsTest {
             for (Future<RecordMetadata> each : sent.values()) {
                 each.get();
             }
-            while (topics(admin).size() > sent.size()) {
+            // Any broker may respond, and a restarted one can be behind: the assertions use the list that ended the
+            // wait.
+            Map<String, Uuid> now = topics(admin);
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+            while (!now.keySet().equals(sent.keySet()) && System.nanoTime() - deadline < 0) {
                 Thread.sleep(50);
+                now = topics(admin);
             }
 
-            Map<String, Uuid> now = topics(admin);
             assertThat(now.keySet()).containsExactlyInAnyOrderElementsOf(sent.keySet());
             assertThat(read(cluster.bootstrap(), now.keySet())).containsExactlyInAnyOrderElementsOf(sent.keySet());
             assertThat(now.entrySet())

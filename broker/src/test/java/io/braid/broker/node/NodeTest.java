@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.ThreeNodes.freePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -245,8 +246,14 @@ class NodeTest {
         try (ServerSocket second = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ServerSocket third = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             // Controllers that do not answer: it waits for them.
-            String voters = "1@127.0.0.1:" + freePort() + ",2@127.0.0.1:" + second.getLocalPort() + ",3@127.0.0.1:"
-                    + third.getLocalPort();
+            String voters = "1@127.0.0.1:%d:%d,2@127.0.0.1:%d:%d,3@127.0.0.1:%d:%d"
+                    .formatted(
+                            freePort(),
+                            freePort(),
+                            second.getLocalPort(),
+                            freePort(),
+                            third.getLocalPort(),
+                            freePort());
             CompletableFuture<Throwable> refused = new CompletableFuture<>();
             Thread starting = new Thread(() ->
                     refused.complete(catchThrowable(() -> TestNode.start(data, "controller.quorum.voters", voters))));
@@ -261,12 +268,6 @@ class NodeTest {
         }
         assertThat(data.resolve("clean")).exists();
         TestNode.start(data).close();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Test
