@@ -55,6 +55,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class BraidNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BraidNode.class);
+
+    /** Name prefixes of the pools that serve requests and own no shared state. */
+    private static final List<String> REQUEST_THREADS =
+            List.of("braid-login", "braid-admin", "braid-check", "braid-reader", "braid-http");
+
     private static final String METADATA_DIRECTORY = "metadata";
 
     private final NodeConfig config;
@@ -149,12 +154,14 @@ public final class BraidNode implements AutoCloseable {
     }
 
     /**
-     * A thread has ended by what nobody caught. Without one that works for shards, or after an error of the JVM, the node would go on
-     * as if it were whole, so it has to stop. Other threads belong to pools, which replace them.
+     * Handles an uncaught throwable. The node stops if a shard thread dies or the JVM reports an error, because shared state may be
+     * half-changed. A stack overflow on a thread that only serves requests affects one request, and the pool replaces the thread.
      */
     public void onThreadDied(Thread thread, Throwable cause) {
         String name = thread.getName();
-        if (name.startsWith("braid-") && (cause instanceof Error || name.startsWith("braid-shard-"))) {
+        boolean confined =
+                cause instanceof StackOverflowError && REQUEST_THREADS.stream().anyMatch(name::startsWith);
+        if (name.startsWith("braid-") && !confined && (cause instanceof Error || name.startsWith("braid-shard-"))) {
             onFatal("thread " + name + " died: " + cause, cause);
         } else {
             LOG.error("event=thread_died thread={}", name, cause);

@@ -322,7 +322,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             Q result;
             try {
                 result = computation.compute();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | StackOverflowError e) {
                 LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
                 log.run(partition, nowMs -> ifStill(begun, () -> restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs)));
                 return;

@@ -147,7 +147,7 @@ final class FetchReading {
         } catch (SegmentGoneException e) {
             // Retention removed the segment after the look; the client asks again and is told where the log starts.
             return FetchedRecords.EMPTY;
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | StackOverflowError | OutOfMemoryError e) {
             // When memory for buffers is short, others give some back: the client asks again.
             fail(p, e);
             return FetchedRecords.EMPTY;

@@ -46,7 +46,7 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
         Executor executor;
         try {
             executor = executorFor(version, request);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             context.reply(failure(version, request, errorOf(context, e)));
             return;
         }
@@ -64,7 +64,7 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
     private void finish(RequestContext context, short version, Q request, R response, Throwable thrown) {
         try {
             context.reply(thrown == null ? response : failure(version, request, errorOf(context, thrown)));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             Log.LOGGER.error("event=reply-failed api={} version={}", context.apiKey(), version, e);
             context.close("the answer could not be sent");
         }
@@ -73,7 +73,7 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
     private CompletableFuture<R> started(RequestContext context, short version, Q request) {
         try {
             return answer(Caller.of(context), version, request);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             return CompletableFuture.failedFuture(e);
         }
     }

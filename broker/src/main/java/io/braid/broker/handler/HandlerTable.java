@@ -54,7 +54,12 @@ public final class HandlerTable implements RequestHandler {
             request.close("no handler for api key " + request.apiKey());
             return;
         }
-        handler.handle(request);
+        try {
+            handler.handle(request);
+        } catch (RuntimeException
+                | StackOverflowError e) { // a forwarded request must not close the gateway's connection
+            request.fail(e);
+        }
     }
 
     /** Answers the request with an error instead of handing it over; closes the connection if its handler has no such answer. */

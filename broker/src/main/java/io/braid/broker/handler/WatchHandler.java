@@ -190,10 +190,10 @@ public final class WatchHandler implements ApiHandler {
 
     private void reply(RequestContext ctx) {
         MetadataWatchRequest request = request(ctx);
-        Runnable task = () -> {
+        Runnable task = ctx.confined(() -> {
             WatchHistory.State state = state(request);
             ctx.reply(answers.answer(Caller.of(ctx), state.image(), request, state.difference()));
-        };
+        });
         if (request.known().size() + request.added().size() <= FEW_TOPICS) {
             task.run();
             return;

@@ -58,7 +58,8 @@ public final class ListOffsetsHandler implements ApiHandler {
                 sound,
                 Caller.of(ctx),
                 AclOperation.DESCRIBE,
-                () -> ctx.reply(answer(asked, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion())));
+                ctx.confined(
+                        () -> ctx.reply(answer(asked, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion()))));
     }
 
     /** Returns one entry per partition, with an error if the request repeats the partition or its timestamp is unsupported. */

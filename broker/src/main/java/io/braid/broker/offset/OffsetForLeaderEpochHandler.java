@@ -38,7 +38,7 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
                         topic.topic(), p.partition(), p.currentLeaderEpoch(), p.leaderEpoch()));
             }
         }
-        lookup.look(asked, Caller.of(ctx), AclOperation.DESCRIBE, () -> ctx.reply(answer(asked)));
+        lookup.look(asked, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> ctx.reply(answer(asked))));
     }
 
     private static OffsetForLeaderEpochResponseData answer(List<PartitionLookup.Asked<Integer>> asked) {

@@ -49,7 +49,7 @@ final class CheckingQueue {
                     check.run();
                 } catch (RuntimeException e) {
                     thrown = e;
-                } catch (OutOfMemoryError e) { // of direct memory
+                } catch (StackOverflowError | OutOfMemoryError e) { // the latter only for direct memory
                     thrown = new IllegalStateException(e);
                 }
                 RuntimeException cause = thrown;

@@ -115,7 +115,7 @@ public final class ProduceHandler implements ApiHandler {
             ctx.connection().put(made);
             return made;
         });
-        checking.check(() -> check(ctx, topics, allAcks), () -> append(ctx, now, topics, allAcks), e -> {
+        checking.check(() -> check(ctx, topics, allAcks), ctx.confined(() -> append(ctx, now, topics, allAcks)), e -> {
             LOG.error("event=produce_check_failed {}", ctx.connection(), e);
             topics.forEach(t -> t.partitions().forEach(p -> p.refuse(Errors.UNKNOWN_SERVER_ERROR, null)));
             answer(ctx, topics);

@@ -49,6 +49,24 @@ class HandlerTableTest {
     }
 
     @Test
+    void stackOverflowInAHandlerOrInALaterStepClosesOnlyThatConnection() {
+        Runnable overflow = () -> {
+            throw new StackOverflowError();
+        };
+        Fixture.Replies replies = new Fixture.Replies();
+        HandlerTable table = HandlerTable.builder()
+                .kafka(ApiKeys.DESCRIBE_CLUSTER, request -> overflow.run())
+                .build();
+
+        table.handle(Fixture.context(ApiKeys.DESCRIBE_CLUSTER, (short) 0, new DescribeClusterRequestData(), replies));
+        Fixture.context(ApiKeys.DESCRIBE_CLUSTER, (short) 0, new DescribeClusterRequestData(), replies)
+                .confined(overflow)
+                .run();
+
+        assertThat(replies.closed).hasSize(2).allMatch(reason -> reason.contains("StackOverflowError"));
+    }
+
+    @Test
     void answersAFaultOfAHandlerWithAnErrorAndATimeoutWithItsOwn() {
         assertThat(errorFor(CompletableFuture.failedFuture(new IllegalStateException("broken on purpose"))))
                 .isEqualTo(Errors.UNKNOWN_SERVER_ERROR);

@@ -19,8 +19,10 @@ class DeadThreadTest {
         try (BraidNode node = BraidNode.start(NodeConfig.parse(TestNode.config(data)))) {
             Thread replaced = new Thread(() -> {}, "braid-groups");
             node.onThreadDied(replaced, new IllegalStateException("a task failed"));
+            node.onThreadDied(new Thread(() -> {}, "braid-login"), new StackOverflowError());
+            node.onThreadDied(new Thread(() -> {}, "braid-admin-1"), new StackOverflowError());
             Thread shards = new Thread(() -> {}, "braid-shard-2");
-            node.onThreadDied(shards, new NoSuchMethodError("gone"));
+            node.onThreadDied(shards, new StackOverflowError("gone"));
 
             assertThat(node.awaitStopped())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("braid-shard-2", "gone"));

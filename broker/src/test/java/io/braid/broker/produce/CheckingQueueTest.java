@@ -39,6 +39,20 @@ class CheckingQueueTest {
         assertThat(done).containsExactly("failed", "second");
     }
 
+    @Test
+    void stackOverflowFailsOnlyItsRequest() {
+        queue.check(
+                () -> {
+                    throw new StackOverflowError();
+                },
+                () -> done.add("never"),
+                e -> done.add("failed"));
+        submit("second");
+        runPool();
+
+        assertThat(done).containsExactly("failed", "second");
+    }
+
     private void submit(String name) {
         queue.check(() -> {}, () -> done.add(name), e -> done.add(name + " failed"));
     }

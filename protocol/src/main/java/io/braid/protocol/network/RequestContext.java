@@ -8,6 +8,8 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request and the way to answer it. It owns the frame's buffer until it is answered.
@@ -16,6 +18,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * called once, on any thread; a second call is an error of the handler and throws.
  */
 public final class RequestContext {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestContext.class);
+
     private final ConnectionState connection;
     private final short apiKey;
     private final short apiVersion;
@@ -268,6 +272,28 @@ public final class RequestContext {
     public void close(String reason) {
         answer(new Ending(reason));
         sink.close(this, reason);
+    }
+
+    /**
+     * Wraps a step of this request that runs later or on another thread. If the step throws an exception or overflows the stack,
+     * the request fails as by {@link #fail}, and the thread continues. The step must not leave shared state half-changed.
+     */
+    public Runnable confined(Runnable step) {
+        return () -> {
+            try {
+                step.run();
+            } catch (RuntimeException | StackOverflowError e) {
+                fail(e);
+            }
+        };
+    }
+
+    /** Logs a fault in the handling of this request, and closes the connection unless the request already has a response. */
+    public void fail(Throwable fault) {
+        LOG.error("event=request_failed api={} version={} {}", apiKey, apiVersion, connection, fault);
+        if (!answered()) {
+            close("handler failed: " + fault);
+        }
     }
 
     private void answer(Object result) {
