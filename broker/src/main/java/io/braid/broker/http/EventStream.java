@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Events on their way to a client (server-sent events). Whoever sends waits until the last piece is out, so that a slow reader costs one piece. Thread-safe.
@@ -18,14 +19,25 @@ public final class EventStream {
     private static final long MAX_SECONDS = 120;
 
     private final Channel channel;
+    private volatile BooleanSupplier allowed = () -> true;
 
     EventStream(Channel channel) {
         this.channel = channel;
     }
 
+    /** Adds a condition that is checked before each piece. If it is false, the stream ends without that piece. */
+    public synchronized void sendOnlyWhile(BooleanSupplier condition) {
+        BooleanSupplier earlier = allowed;
+        allowed = () -> earlier.getAsBoolean() && condition.getAsBoolean();
+    }
+
     /** Sends a piece. The future completes once it is out, on the event loop; never when the client is gone. */
     public CompletableFuture<Void> send(byte[] text) {
         CompletableFuture<Void> out = new CompletableFuture<>();
+        if (!allowed.getAsBoolean()) {
+            end();
+            return out;
+        }
         Future<?> limit = channel.eventLoop().schedule(() -> channel.close(), MAX_SECONDS, TimeUnit.SECONDS);
         channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(text)))
                 .addListener(sent -> {

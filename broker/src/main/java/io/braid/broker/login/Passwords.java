@@ -1,5 +1,7 @@
 package io.braid.broker.login;
 
+import io.braid.broker.security.Identity;
+import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -28,18 +30,18 @@ import org.slf4j.LoggerFactory;
 public final class Passwords {
     private static final Logger LOG = LoggerFactory.getLogger(Passwords.class);
     private static final String HMAC = "HmacSHA256";
-    private static final long KNOWN_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_KNOWN = 1000;
 
     private final Supplier<SaslServer> plain;
+    private final Supplier<ClusterImage> image;
     private final FailedLogins failures;
     private final Executor checkers;
     private final byte[] secret = new SecureRandom().generateSeed(32);
-    private final Map<ByteBuffer, Long> known = new LinkedHashMap<>() { // guarded by itself
+    private final Map<ByteBuffer, Identity> known = new LinkedHashMap<>() { // guarded by itself
                 private static final long serialVersionUID = 1L;
 
                 @Override
-                protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Long> eldest) {
+                protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Identity> eldest) {
                     return size() > MAX_KNOWN;
                 }
             };
@@ -50,18 +52,20 @@ public final class Passwords {
      * @param plain makes the server of one login by PLAIN
      * @param checkers may refuse
      */
-    Passwords(Supplier<SaslServer> plain, FailedLogins failures, Executor checkers) {
+    Passwords(Supplier<SaslServer> plain, Supplier<ClusterImage> image, FailedLogins failures, Executor checkers) {
+        this.image = image;
         this.plain = plain;
         this.failures = failures;
         this.checkers = checkers;
     }
 
     /** Who that is; empty for whoever is not let in, after a delay. Completes on any thread. */
-    public CompletableFuture<Optional<Principal>> check(String user, String password, InetAddress from) {
+    public CompletableFuture<Optional<Identity>> check(String user, String password, InetAddress from) {
         ByteBuffer hash = hash(user, password);
-        Principal principal = new Principal(Principal.ANONYMOUS.type(), user);
+        Identity identity =
+                new Identity(new Principal(Principal.ANONYMOUS.type(), user), ScramUsers.unchanged(image, user));
         if (isKnown(hash)) {
-            return CompletableFuture.completedFuture(Optional.of(principal));
+            return CompletableFuture.completedFuture(Optional.of(identity));
         }
         return CompletableFuture.completedFuture(hash)
                 .thenComposeAsync(
@@ -69,10 +73,10 @@ public final class Passwords {
                             boolean right = isRight(user, password, from);
                             if (right) {
                                 synchronized (known) {
-                                    known.put(wanted, System.nanoTime());
+                                    known.put(wanted, identity);
                                 }
                             }
-                            Optional<Principal> answer = right ? Optional.of(principal) : Optional.empty();
+                            Optional<Identity> answer = right ? Optional.of(identity) : Optional.empty();
                             long delayNs = failures.delayNs(from, user, right, System.nanoTime());
                             return delayNs <= 0
                                     ? CompletableFuture.completedFuture(answer)
@@ -86,8 +90,8 @@ public final class Passwords {
 
     private boolean isKnown(ByteBuffer hash) {
         synchronized (known) {
-            Long sinceNs = known.get(hash);
-            return sinceNs != null && System.nanoTime() - sinceNs < KNOWN_NS;
+            Identity identity = known.get(hash);
+            return identity != null && identity.valid().getAsBoolean();
         }
     }
 

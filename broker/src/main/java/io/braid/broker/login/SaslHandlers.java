@@ -75,6 +75,7 @@ public final class SaslHandlers implements AutoCloseable {
                         (user, mechanism) -> ScramUsers.credential(metadata.image(), user, mechanism),
                         ScramMechanism.SCRAM_SHA_256,
                         options)),
+                metadata::image,
                 failures,
                 checkers);
     }

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -27,6 +29,12 @@ public final class ScramUsers {
     static Optional<ScramCredential> credential(ClusterImage image, String user, ScramMechanism mechanism) {
         return Optional.ofNullable(image.config(RESOURCE, user).get(mechanism.mechanismName()))
                 .map(ScramCredentialUtils::credentialFromString);
+    }
+
+    /** Returns a condition that holds until the user's credentials change or are deleted. */
+    static BooleanSupplier unchanged(Supplier<ClusterImage> image, String user) {
+        Map<String, String> stored = image.get().config(RESOURCE, user);
+        return () -> stored.equals(image.get().config(RESOURCE, user));
     }
 
     /** All users with the iterations of each of their mechanisms. */

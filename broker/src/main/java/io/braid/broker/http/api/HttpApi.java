@@ -6,7 +6,7 @@ import io.braid.broker.http.EventStream;
 import io.braid.broker.http.Exchange;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.http.Request;
-import io.braid.protocol.Principal;
+import io.braid.broker.security.Identity;
 import io.braid.protocol.network.InFlightBytes;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Collection;
@@ -71,27 +71,27 @@ public final class HttpApi implements HttpService, AutoCloseable {
             exchange.answer(e.answer());
             return;
         }
-        var unused = login.who(exchange.request()).whenComplete((principal, failure) -> {
+        var unused = login.who(exchange.request()).whenComplete((identity, failure) -> {
             if (failure == null) {
-                serve(exchange, principal);
+                serve(exchange, identity);
             } else {
                 exchange.answer(answerTo(failure));
             }
         });
     }
 
-    private void serve(Exchange exchange, Principal principal) {
+    private void serve(Exchange exchange, Identity identity) {
         if (requests.incrementAndGet() > MAX_REQUESTS) {
             requests.decrementAndGet();
             exchange.answer(Refusal.of(Errors.BROKER_NOT_AVAILABLE, "more than " + MAX_REQUESTS + " requests at once")
                     .answer());
             return;
         }
-        Client client = new Client(gateway, threads, exchange.request().peer(), principal);
+        Client client = new Client(gateway, threads, exchange.request().peer(), identity.principal());
         var unused = begin(exchange.request(), client)
                 .orTimeout(MAX_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(HttpApi::answerTo)
-                .thenAccept(answer -> finish(exchange, client, answer));
+                .thenAccept(answer -> finish(exchange, client, identity, answer));
     }
 
     private CompletableFuture<Answer> begin(Request request, Client client) {
@@ -109,9 +109,9 @@ public final class HttpApi implements HttpService, AutoCloseable {
         return match.route().handler().handle(new Call(request, match.path(), query, client));
     }
 
-    private void finish(Exchange exchange, Client client, Answer answer) {
+    private void finish(Exchange exchange, Client client, Identity identity, Answer answer) {
         if (answer.events().isPresent()) {
-            exchange.answer(follow(client, answer.events().get()), requests::decrementAndGet);
+            exchange.answer(follow(client, identity, answer.events().get()), requests::decrementAndGet);
             return;
         }
         client.close();
@@ -143,7 +143,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
     }
 
     /** Events have their client for as long as they go on. */
-    private Answer follow(Client client, Consumer<EventStream> source) {
+    private Answer follow(Client client, Identity identity, Consumer<EventStream> source) {
         if (streams.size() >= MAX_STREAMS) {
             client.close();
             return Refusal.of(Errors.BROKER_NOT_AVAILABLE, "more than " + MAX_STREAMS + " readers follow this node")
@@ -151,6 +151,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
         }
         return Answer.events(stream -> {
             streams.add(stream);
+            stream.sendOnlyWhile(identity.valid());
             stream.onClose(() -> {
                 streams.remove(stream);
                 client.close();

@@ -1,6 +1,7 @@
 package io.braid.broker.http.api;
 
 import io.braid.broker.http.Request;
+import io.braid.broker.security.Identity;
 import io.braid.protocol.Principal;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -18,8 +19,8 @@ public final class HttpLogin {
     /** Checks a password, and takes the longer the more often it was wrong. */
     @FunctionalInterface
     public interface Passwords {
-        /** Who that is; empty for whoever is not let in. Completes on any thread. */
-        CompletableFuture<Optional<Principal>> check(String user, String password, InetAddress from);
+        /** Returns the user, or empty if the name or password is wrong. Completes on any thread. */
+        CompletableFuture<Optional<Identity>> check(String user, String password, InetAddress from);
     }
 
     private final boolean secured;
@@ -38,17 +39,18 @@ public final class HttpLogin {
         this.passwords = passwords;
     }
 
-    CompletableFuture<Principal> who(Request request) {
+    CompletableFuture<Identity> who(Request request) {
         InetAddress from = request.peer().address().getAddress();
         if (!secured) {
             return openToOthers || from.isLoopbackAddress()
-                    ? CompletableFuture.completedFuture(Principal.ANONYMOUS)
+                    ? CompletableFuture.completedFuture(Identity.permanent(Principal.ANONYMOUS))
                     : CompletableFuture.failedFuture(forbidden("nothing is secured here, and Kafka clients on other"
                             + " machines are not let in: nor is HTTP from there"));
         }
         Optional<String> given = request.header(HttpHeaderNames.AUTHORIZATION);
         if (given.isEmpty() && !request.peer().shown().equals(Principal.ANONYMOUS)) {
-            return CompletableFuture.completedFuture(request.peer().shown());
+            return CompletableFuture.completedFuture(
+                    Identity.permanent(request.peer().shown()));
         }
         if (given.isEmpty()) {
             return CompletableFuture.failedFuture(unknown("a user and a password are needed"));

@@ -60,13 +60,17 @@ final class Following {
      * The answer that begins to follow, once it is known from where.
      *
      * @param outdated whether the topic was deleted or has new partitions; the stream then ends, and the client has to reconnect
+     * @param authorized whether the client may still read the topic; an ACL can be deleted while a fetch waits for records
      */
-    static CompletableFuture<Answer> begin(RecordSource source, RecordQuery query, BooleanSupplier outdated) {
+    static CompletableFuture<Answer> begin(
+            RecordSource source, RecordQuery query, BooleanSupplier outdated, BooleanSupplier authorized) {
         return source.offsets(query.partitions(), RecordSource.EARLIEST)
                 .thenCompose(starts -> source.offsets(query.partitions(), RecordSource.LATEST)
                         .thenCompose(ends -> RecordReading.positions(source, query, starts, ends)))
-                .thenApply(
-                        from -> Answer.events(stream -> new Following(source, query, stream, outdated, from).start()));
+                .thenApply(from -> Answer.events(stream -> {
+                    stream.sendOnlyWhile(authorized);
+                    new Following(source, query, stream, outdated, from).start();
+                }));
     }
 
     private void start() {

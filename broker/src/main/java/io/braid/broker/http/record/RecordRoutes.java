@@ -5,6 +5,8 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.security.Authorizer;
+import io.braid.broker.security.Caller;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -16,10 +18,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Records: to read, to see whole, and to write. Thread-safe. */
 public final class RecordRoutes {
@@ -63,10 +67,25 @@ public final class RecordRoutes {
         Optional<String> last =
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
         boolean all = call.query().text("partition", "").isEmpty();
-        return Following.begin(source, RecordQuery.of(call.query(), topic, tag, last), () -> cluster.image()
-                .topic(topic.id())
-                .map(now -> all && now.partitionCount() != topic.partitionCount())
-                .orElse(true));
+        Caller caller = call.caller();
+        if (!mayRead(caller, topic)) {
+            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
+        }
+        return Following.begin(
+                source,
+                RecordQuery.of(call.query(), topic, tag, last),
+                () -> cluster.image()
+                        .topic(topic.id())
+                        .map(now -> all && now.partitionCount() != topic.partitionCount())
+                        .orElse(true),
+                () -> mayRead(caller, topic));
+    }
+
+    private boolean mayRead(Caller caller, TopicImage topic) {
+        Authorizer authorizer = cluster.authorizer();
+        return authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())
+                && (!topic.isView()
+                        || authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, topic.viewOf()));
     }
 
     private static String recreated(String topic) {

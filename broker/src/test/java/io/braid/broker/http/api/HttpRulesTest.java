@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.http.Requests;
+import io.braid.broker.security.Identity;
 import io.braid.protocol.Principal;
 import java.util.List;
 import java.util.Map;
@@ -144,10 +145,10 @@ class HttpRulesTest {
                 open,
                 (user, password, address) -> CompletableFuture.completedFuture(
                         user.equals("a") && password.equals("b")
-                                ? Optional.of(new Principal("User", user))
+                                ? Optional.of(Identity.permanent(new Principal("User", user)))
                                 : Optional.empty()));
         Map<String, String> headers = given == null ? Map.of() : Map.of("authorization", given);
-        CompletableFuture<Principal> who = login.who(Requests.of("GET", "/v1/topics", headers, from, encrypted));
+        CompletableFuture<Identity> who = login.who(Requests.of("GET", "/v1/topics", headers, from, encrypted));
         if (outcome.matches("[0-9]+")) {
             assertThatThrownBy(who::join)
                     .isInstanceOf(CompletionException.class)
@@ -156,7 +157,7 @@ class HttpRulesTest {
                             Refusal.class,
                             refusal -> assertThat(refusal.status().code()).isEqualTo(Integer.parseInt(outcome)));
         } else {
-            assertThat(who.join().name()).isEqualTo(outcome);
+            assertThat(who.join().principal().name()).isEqualTo(outcome);
         }
     }
 }
