@@ -140,6 +140,23 @@ public final class CoordinatorKeys {
             "replicas",
             "Replicas of __consumer_offsets when it is made. -1: one on each broker, up to 3.");
 
+    public static final ConfigKey<Integer> STATE_MAX_HEAP_PERCENT = key(
+            "coordinator.state.max.heap.percent",
+            integer(1, 90),
+            "25",
+            "% of the heap",
+            "Memory for the groups, committed offsets and transactional ids that this broker coordinates. Beyond it,"
+                    + " requests that add state are rejected.");
+
+    public static final ConfigKey<Integer> LOAD_MAX_HEAP_PERCENT = key(
+            "coordinator.load.max.heap.percent",
+            integer(1, 90),
+            "60",
+            "% of the heap",
+            "Memory up to which the coordinators load stored state after a start or a failover; never less than"
+                    + " coordinator.state.max.heap.percent. A coordinator partition that does not fit stays on disk and"
+                    + " is unavailable.");
+
     private CoordinatorKeys() {}
 
     private static String assignor(String name) {

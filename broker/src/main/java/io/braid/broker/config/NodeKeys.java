@@ -423,7 +423,9 @@ public final class NodeKeys {
                     CoordinatorKeys.OFFSETS_CHECK_INTERVAL_MS,
                     CoordinatorKeys.OFFSET_METADATA_MAX_BYTES,
                     CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS,
-                    CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR)
+                    CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR,
+                    CoordinatorKeys.STATE_MAX_HEAP_PERCENT,
+                    CoordinatorKeys.LOAD_MAX_HEAP_PERCENT)
             .section(
                     "Transactions",
                     "",
