@@ -223,6 +223,7 @@ public final class BraidNode implements AutoCloseable {
             } catch (IOException e) {
                 throw new NodeStartException(StartFailure.unusable(QuorumKeys.METADATA_LOG_DIR, directory, e), e);
             }
+            OwnerOnly.restrict(directory); // the metadata log contains SCRAM keys
             controller = opened(ControllerRole.start(
                     config, security.cluster(), directory, controllerLoops, metrics.requests(), this::onFatal));
             quorumGauges(metrics);
@@ -236,6 +237,7 @@ public final class BraidNode implements AutoCloseable {
         }
         if (controller != null) {
             controller.awaitReady();
+            OwnerOnly.restrict(config.quorum().directory().resolve(METADATA_DIRECTORY)); // the files of a first start
         }
         if (broker != null) {
             serveBroker(metas);

@@ -21,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -268,6 +269,22 @@ class NodeTest {
         }
         assertThat(data.resolve("clean")).exists();
         TestNode.start(data).close();
+    }
+
+    @Test
+    void onlyTheOwnerCanReadTheMetadataLog() throws Exception {
+        Path metadata = Files.createDirectory(data.resolve("metadata"));
+        Files.setPosixFilePermissions(metadata, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        TestNode.start(data).close();
+
+        assertThat(Files.getPosixFilePermissions(metadata)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        try (Stream<Path> files = Files.walk(metadata)) {
+            assertThat(files.filter(file -> file.getFileName().toString().startsWith("log_")))
+                    .isNotEmpty()
+                    .allSatisfy(log -> assertThat(Files.getPosixFilePermissions(log))
+                            .isEqualTo(PosixFilePermissions.fromString("rw-------")));
+        }
     }
 
     @Test
