@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.protocol.network.BoringSsl;
 import io.braid.protocol.network.CertificateFlaw;
 import java.io.IOException;
 import java.net.Socket;
@@ -55,6 +56,16 @@ final class RaftCertificates {
 
     X509ExtendedTrustManager trust() {
         return new Trust();
+    }
+
+    /** Whether the certificate or the JVM's settings require the JDK's TLS provider. */
+    boolean requireJdkProvider() {
+        X509ExtendedKeyManager keys = newest().keys();
+        return BoringSsl.obstacle(Stream.of("RSA", "EC", "DSA")
+                        .flatMap(type -> Stream.ofNullable(keys.chooseServerAlias(type, null, null)))
+                        .map(alias -> keys.getCertificateChain(alias)[0])
+                        .toList())
+                .isPresent();
     }
 
     private synchronized Managers newest() {

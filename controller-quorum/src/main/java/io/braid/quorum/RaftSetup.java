@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -123,7 +124,12 @@ final class RaftSetup {
         }
         if (config.tls().isPresent()) {
             RaftCertificates certificates = new RaftCertificates(config.tls().get());
-            GrpcTlsConfig grpc = new GrpcTlsConfig(certificates.keys(), certificates.trust(), true);
+            GrpcTlsConfig.Builder tls = GrpcTlsConfig.newBuilder()
+                    .setKeyManager(certificates.keys())
+                    .setTrustManager(certificates.trust())
+                    .setMutualTls(true);
+            GrpcTlsConfig grpc =
+                    (certificates.requireJdkProvider() ? tls.setSslProvider(SslProvider.JDK) : tls).build();
             GrpcConfigKeys.Server.setTlsConf(parameters, grpc);
             GrpcConfigKeys.Admin.setTlsConf(parameters, grpc);
             GrpcConfigKeys.Client.setTlsConf(parameters, grpc);

@@ -8,11 +8,16 @@ import static io.braid.broker.config.ConfigType.text;
 
 import io.braid.broker.config.ConfigType.Wire;
 import java.util.List;
+import java.util.Locale;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /** Kafka's keys for TLS on the listeners for clients. Each may be given for one listener alone, see {@link ListenerConfig}. */
 public final class SslKeys {
-    private static final ConfigType<String> STORE = oneOf("JKS", "PKCS12", "PEM");
+    private static final ConfigType<String> STORE = ConfigType.of(Wire.STRING, "one of JKS, PKCS12, PEM", text -> {
+        String type = text.toUpperCase(Locale.ROOT);
+        ConfigType.require(List.of("JKS", "PKCS12", "PEM").contains(type));
+        return type;
+    });
 
     public static final ConfigKey<String> KEYSTORE_LOCATION = key(
             "ssl.keystore.location",
@@ -80,25 +85,25 @@ public final class SslKeys {
                     + " CN=alice,O=example.");
     public static final ConfigKey<List<String>> PROTOCOLS = key(
             "ssl.enabled.protocols",
-            ConfigType.listOf("a list of TLSv1.2, TLSv1.3", false, text -> {
-                ConfigType.require(text.equals("TLSv1.2") || text.equals("TLSv1.3"));
+            ConfigType.listOf("a list of TLSv1.3, TLSv1.2 and older versions", false, text -> {
+                ConfigType.require(text.matches("TLSv1(\\.[123])?|SSLv3|SSLv2Hello"));
                 return text;
             }),
             "TLSv1.2,TLSv1.3",
             "",
-            "Versions that clients may speak; the newest in common is used.");
+            "Versions that clients may use. Those that the JVM disables are logged and not offered.");
     public static final ConfigKey<List<String>> CIPHERS = key(
             "ssl.cipher.suites",
             ConfigType.listOf("a list of the JDK's names, such as TLS_AES_128_GCM_SHA256", true, text -> text),
             "",
             "",
-            "Cipher suites that may be used. Not set: those that are thought safe.");
+            "The only cipher suites that clients may use. Not set: the JVM's defaults.");
     public static final ConfigKey<String> PROVIDER = key(
             "ssl.provider",
             text(),
             "",
             "",
-            "A provider of the JVM, such as SunJSSE. Not set: OpenSSL (BoringSSL) on Linux, else the JVM's first.");
+            "BoringSSL, or a provider of the JVM such as SunJSSE. Not set: [chosen by the other settings](security.md#tls-for-clients).");
     public static final ConfigKey<String> KEYMANAGER_ALGORITHM = key(
             "ssl.keymanager.algorithm", text(), "SunX509", "", "How the JVM chooses one of several keys in a store.");
     public static final ConfigKey<String> TRUSTMANAGER_ALGORITHM =

@@ -117,7 +117,12 @@ public final class CertificateAuthority {
      */
     public Identity issue(String name, List<String> hosts, Instant from, Duration valid)
             throws GeneralSecurityException {
-        KeyPair keys = newKeys();
+        return issue(newKeys(), name, hosts, from, valid);
+    }
+
+    /** Issues a certificate for an existing key pair. */
+    Identity issue(KeyPair keys, String name, List<String> hosts, Instant from, Duration valid)
+            throws GeneralSecurityException {
         List<byte[]> extensions = new ArrayList<>(List.of(
                 extension(BASIC_CONSTRAINTS, true, Der.sequence()),
                 extension(KEY_USAGE, true, SIGNS_HANDSHAKES),

@@ -4,7 +4,6 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.SslKeys;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ListenerSecurity;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
@@ -13,19 +12,15 @@ import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.Provider;
-import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -58,13 +53,7 @@ public final class ListenerTls {
                 .filter(location -> !location.isEmpty())
                 .map(Path::of)
                 .toList();
-        Supplier<SslContext> contexts =
-                files.follow("listener " + config.listener().name(), followed, () -> context(config));
-        LOG.info(
-                "event=listener_secured listener={} provider={}",
-                config.listener().name(),
-                usesOpenSsl(config) ? OpenSsl.versionString() : "JDK");
-        return contexts;
+        return files.follow("listener " + config.listener().name(), followed, () -> context(config));
     }
 
     /** Who a client is by its certificate; ANONYMOUS without one. */
@@ -90,38 +79,31 @@ public final class ListenerTls {
         }
     }
 
-    private static boolean usesOpenSsl(ListenerConfig config) {
-        return config.get(SslKeys.PROVIDER).isEmpty() && OpenSsl.isAvailable();
-    }
-
     private static SslContext context(ListenerConfig config) throws IOException {
         KeyStore keys = StoredKeys.keys(config);
         Optional<KeyStore> authorities = StoredKeys.authorities(config);
-        SslContextBuilder builder = SslContextBuilder.forServer(keyManagers(config, keys))
-                .clientAuth(clientAuth(config))
-                .protocols(config.get(SslKeys.PROTOCOLS))
-                .sslProvider(usesOpenSsl(config) ? SslProvider.OPENSSL : SslProvider.JDK);
-        if (usesOpenSsl(config)) {
-            builder.option(OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS, NOT_COMPRESSED);
-        }
+        TlsProfile profile = TlsProfile.of(config, keys);
+        KeyManagerFactory managers = keyManagers(config, keys);
+        SslContextBuilder builder = profile.jdk().isPresent()
+                ? SslContextBuilder.forServer(managers)
+                        .sslProvider(SslProvider.JDK)
+                        .sslContextProvider(profile.jdk().get())
+                : SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(managers))
+                        .sslProvider(SslProvider.OPENSSL)
+                        .option(OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS, NOT_COMPRESSED);
+        builder.clientAuth(clientAuth(config)).protocols(profile.protocols()).ciphers(profile.suites());
         if (authorities.isPresent()) {
             builder.trustManager(trustManagers(config, authorities.get()));
         }
-        if (!config.get(SslKeys.PROVIDER).isEmpty()) {
-            builder.sslContextProvider(provider(config));
-        }
-        List<String> ciphers = config.get(SslKeys.CIPHERS);
-        if (!ciphers.isEmpty()) {
-            builder.ciphers(ciphers);
-        }
         try {
             SslContext context = builder.build();
-            SSLEngine engine = context.newEngine(PooledByteBufAllocator.DEFAULT); // only this looks at the ciphers
-            ReferenceCountUtil.release(engine);
+            LOG.info(
+                    "event=listener_secured listener={} provider={}",
+                    config.listener().name(),
+                    profile.jdk().isPresent() ? "JDK reason=\"" + profile.reason() + '"' : OpenSsl.versionString());
             return context;
         } catch (SSLException | RuntimeException e) {
-            throw StoredKeys.problem(
-                    config, ciphers.isEmpty() ? SslKeys.KEYSTORE_LOCATION : SslKeys.CIPHERS, StoredKeys.reason(e));
+            throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
         }
     }
 
@@ -137,7 +119,7 @@ public final class ListenerTls {
         try {
             KeyManagerFactory managers = KeyManagerFactory.getInstance(config.get(SslKeys.KEYMANAGER_ALGORITHM));
             managers.init(keys, StoredKeys.keyPassword(config));
-            return usesOpenSsl(config) ? new OpenSslCachingX509KeyManagerFactory(managers) : managers;
+            return managers;
         } catch (GeneralSecurityException e) {
             throw StoredKeys.problem(config, SslKeys.KEYMANAGER_ALGORITHM, StoredKeys.reason(e));
         }
@@ -151,20 +133,5 @@ public final class ListenerTls {
         } catch (GeneralSecurityException e) {
             throw StoredKeys.problem(config, SslKeys.TRUSTMANAGER_ALGORITHM, StoredKeys.reason(e));
         }
-    }
-
-    private static Provider provider(ListenerConfig config) throws IOException {
-        Provider provider = Security.getProvider(config.get(SslKeys.PROVIDER));
-        if (provider == null) {
-            throw StoredKeys.problem(
-                    config,
-                    SslKeys.PROVIDER,
-                    "must be a provider of this JVM: "
-                            + Stream.of(Security.getProviders())
-                                    .filter(one -> one.getService("SSLContext", "TLS") != null)
-                                    .map(Provider::getName)
-                                    .toList());
-        }
-        return provider;
     }
 }

@@ -108,6 +108,9 @@ final class StoredKeys {
                 settings.put(name, value);
             }
         });
+        // Kafka's class requires PEM in upper case.
+        settings.computeIfPresent(SslKeys.KEYSTORE_TYPE.name(), (name, given) -> config.get(SslKeys.KEYSTORE_TYPE));
+        settings.computeIfPresent(SslKeys.TRUSTSTORE_TYPE.name(), (name, given) -> config.get(SslKeys.TRUSTSTORE_TYPE));
         if (prefix.equals(KEYS) && isPem(config)) {
             openPem(config, source, settings);
         }

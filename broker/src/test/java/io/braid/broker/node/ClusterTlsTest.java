@@ -100,7 +100,7 @@ class ClusterTlsTest {
     void newCertificatesAreTakenOnEveryListenerWhileTheNodeRuns() throws Exception {
         TestStores authority = new TestStores(data);
         TlsPaths files = new TlsPaths(data.resolve("node.key"), data.resolve("node.pem"), authority.authority());
-        write(authority.identity("first"), files);
+        write(authority.identityWithKey("first", "secp521r1"), files); // BoringSSL rejects it from a peer
         Path clients = authority.pem("first");
         int controllers = ThreeNodes.freePort();
         int raft = ThreeNodes.freePort();

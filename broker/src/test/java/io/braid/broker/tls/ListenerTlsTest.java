@@ -131,7 +131,7 @@ class ListenerTlsTest {
         assertThat(problem(LOCATION, good, TYPE, "PEM", "ssl.cipher.suites", "TLS_NONE_AT_ALL"))
                 .startsWith("ssl.cipher.suites=TLS_NONE_AT_ALL: cannot be used: ");
         assertThat(problem(LOCATION, good, TYPE, "PEM", "ssl.provider", "Nobody"))
-                .startsWith("ssl.provider=Nobody: must be a provider of this JVM: [");
+                .startsWith("ssl.provider=Nobody: must be BoringSSL or a provider of this JVM: [");
         if (!System.getProperty("user.name").equals("root")) { // who may read everything
             Files.setPosixFilePermissions(good, PosixFilePermissions.fromString("---------"));
             assertThat(problem(LOCATION, good, TYPE, "PEM")).isEqualTo(LOCATION + "=" + good + ": permission denied");

@@ -5,9 +5,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,6 +44,22 @@ public final class TestStores {
     /** Valid for ten days from then on. */
     public Identity identity(String name, Instant from) throws Exception {
         return authority.issue(name, List.of("127.0.0.1", "localhost", "::1"), from, DAY.multipliedBy(10));
+    }
+
+    /** Valid today, with a key of a type such as RSA, RSASSA-PSS or Ed25519, or on a curve such as secp521r1. */
+    public Identity identityWithKey(String name, String type) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(type.startsWith("secp") ? "EC" : type);
+        if (type.startsWith("secp")) {
+            generator.initialize(new ECGenParameterSpec(type));
+        } else if (type.startsWith("RSA")) {
+            generator.initialize(2048);
+        }
+        return authority.issue(
+                generator.generateKeyPair(),
+                name,
+                List.of("127.0.0.1"),
+                Instant.now().minus(DAY),
+                DAY.multipliedBy(10));
     }
 
     /**
@@ -82,7 +100,10 @@ public final class TestStores {
     }
 
     Path store(String name, String type, String keyPassword) throws Exception {
-        Identity identity = identity(name);
+        return store(name, identity(name), type, keyPassword);
+    }
+
+    Path store(String name, Identity identity, String type, String keyPassword) throws Exception {
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
         Certificate[] chain = {identity.certificate(), authority.identity().certificate()};

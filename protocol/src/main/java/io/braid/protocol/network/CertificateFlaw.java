@@ -5,6 +5,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,9 @@ public final class CertificateFlaw {
         String keys = key.getAlgorithm();
         if (!keys.equals(certificate.getPublicKey().getAlgorithm())) {
             return false;
+        }
+        if (key instanceof RSAKey own && certificate.getPublicKey() instanceof RSAKey certified) {
+            return own.getModulus().equals(certified.getModulus()); // RSASSA-PSS has no signature algorithm by name
         }
         String algorithm = keys.startsWith("Ed") ? keys : "SHA256with" + (keys.equals("EC") ? "ECDSA" : keys);
         byte[] text = {1, 2, 3};

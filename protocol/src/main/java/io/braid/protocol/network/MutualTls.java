@@ -3,12 +3,19 @@ package io.braid.protocol.network;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.List;
 
 /**
  * Certificates among our own nodes: each side shows one and wants one that the authority signed; who connects also looks
@@ -32,19 +39,31 @@ public record MutualTls(SslContext server, SslContext client) {
             for (File file : files) {
                 requireBytesOfPem(file);
             }
+            SslProvider provider = provider(files[0]);
             return new MutualTls(
                     SslContextBuilder.forServer(files[0], files[1])
+                            .sslProvider(provider)
                             .trustManager(files[2])
                             .clientAuth(ClientAuth.REQUIRE)
                             .build(),
                     SslContextBuilder.forClient()
+                            .sslProvider(provider)
                             .keyManager(files[0], files[1])
                             .trustManager(files[2])
                             .build());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | CertificateException | RuntimeException e) {
             throw new IOException(
                     "TLS with " + key + ", " + certificate + " and " + authority + ": " + e.getMessage(), e);
         }
+    }
+
+    private static SslProvider provider(File chain) throws IOException, CertificateException {
+        // Only the first certificate, without what precedes it: a byte order mark, comments, or the private key.
+        String pem = Files.readString(chain.toPath(), StandardCharsets.ISO_8859_1);
+        byte[] first = pem.substring(Math.max(0, pem.indexOf("-----BEGIN CERTIFICATE")))
+                .getBytes(StandardCharsets.ISO_8859_1);
+        Certificate own = CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(first));
+        return BoringSsl.obstacle(List.of(own)).isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
     }
 
     /** Some editors save UTF-16, in which nobody finds the lines that a key begins and ends with. */

@@ -1,0 +1,155 @@
+package io.braid.broker.tls;
+
+import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.SslKeys;
+import io.braid.protocol.network.BoringSsl;
+import io.netty.handler.ssl.OpenSsl;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.Provider;
+import java.security.Security;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS provider, protocols and cipher suites of a listener. The JDK defines what is allowed, as it does for Kafka;
+ * BoringSSL is used only where it allows nothing more and accepts the same clients.
+ *
+ * @param jdk the JDK provider to use, or empty for BoringSSL
+ * @param reason why the JDK provider is used; empty for BoringSSL
+ */
+record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols, List<String> suites) {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsProfile.class);
+
+    /** The value of ssl.provider that selects BoringSSL although clients send certificates. */
+    private static final String BORING_SSL = "BoringSSL";
+
+    /** BoringSSL cannot disable any of these. */
+    private static final List<String> TLS_1_3_SUITES =
+            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+    private static final List<String> BORING_SSL_PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
+
+    /** @throws IOException with one line: the key, its value, and the cause */
+    static TlsProfile of(ListenerConfig config, KeyStore keys) throws IOException {
+        try {
+            SSLContext context = context(config);
+            SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(false);
+            List<String> protocols = usable(config, SslKeys.PROTOCOLS, engine.getEnabledProtocols());
+            List<String> suites = config.get(SslKeys.CIPHERS).isEmpty()
+                    ? List.of(engine.getEnabledCipherSuites())
+                    : usable(config, SslKeys.CIPHERS, engine.getSupportedCipherSuites());
+            if (!protocols.contains("TLSv1.3") && TLS_1_3_SUITES.containsAll(suites)) {
+                throw StoredKeys.problem(
+                        config, SslKeys.CIPHERS, "has only suites of TLSv1.3, which " + SslKeys.PROTOCOLS + " omits");
+            }
+            if (protocols.equals(List.of("TLSv1.3")) && Collections.disjoint(suites, TLS_1_3_SUITES)) {
+                throw StoredKeys.problem(
+                        config, SslKeys.CIPHERS, "has no suite of TLSv1.3, the only protocol in " + SslKeys.PROTOCOLS);
+            }
+            Optional<String> obstacle = obstacle(config, keys, protocols, suites);
+            if (obstacle.isEmpty()) {
+                List<String> available =
+                        suites.stream().filter(OpenSsl::isCipherSuiteAvailable).toList();
+                return new TlsProfile(Optional.empty(), "", protocols, available);
+            }
+            if (asksForBoringSsl(config)) {
+                throw StoredKeys.problem(config, SslKeys.PROVIDER, "cannot be used because " + obstacle.get());
+            }
+            return new TlsProfile(Optional.of(context.getProvider()), obstacle.get(), protocols, suites);
+        } catch (GeneralSecurityException e) {
+            throw StoredKeys.problem(config, SslKeys.PROVIDER, StoredKeys.reason(e));
+        }
+    }
+
+    private static Optional<String> obstacle(
+            ListenerConfig config, KeyStore keys, List<String> protocols, List<String> suites)
+            throws GeneralSecurityException {
+        if (namesJdkProvider(config)) {
+            return Optional.of(SslKeys.PROVIDER + " is set");
+        }
+        if (!config.get(SslKeys.CIPHERS).isEmpty()) {
+            return Optional.of(SslKeys.CIPHERS + " is set");
+        }
+        if (!config.get(SslKeys.CLIENT_AUTH).equals("none") && !asksForBoringSsl(config)) {
+            return Optional.of(SslKeys.CLIENT_AUTH + " is set, and BoringSSL rejects some key types of clients");
+        }
+        if (!BORING_SSL_PROTOCOLS.containsAll(protocols)) {
+            return Optional.of(SslKeys.PROTOCOLS + " enables a protocol older than TLSv1.2");
+        }
+        if (protocols.contains("TLSv1.3") && !suites.containsAll(TLS_1_3_SUITES)) {
+            return Optional.of("the JVM disables a cipher suite of TLSv1.3");
+        }
+        List<Certificate> own = new ArrayList<>();
+        for (String alias : Collections.list(keys.aliases())) {
+            if (keys.isKeyEntry(alias) && keys.getCertificate(alias) != null) {
+                own.add(keys.getCertificate(alias));
+            }
+        }
+        return BoringSsl.obstacle(own);
+    }
+
+    /** Returns the configured values that the JVM allows, and reports the others. */
+    private static List<String> usable(ListenerConfig config, ConfigKey<List<String>> key, String[] allowed)
+            throws IOException {
+        List<String> usable =
+                config.get(key).stream().filter(List.of(allowed)::contains).toList();
+        if (usable.isEmpty()) {
+            throw StoredKeys.problem(config, key, "cannot be used: this JVM allows only " + String.join(", ", allowed));
+        }
+        List<String> unused =
+                config.get(key).stream().filter(one -> !usable.contains(one)).toList();
+        if (!unused.isEmpty()) {
+            LOG.warn(
+                    "event=tls_values_unused listener={} key={} values=\"{}\" reason=\"unknown to or disabled in this JVM\"",
+                    config.listener().name(),
+                    key,
+                    String.join(",", unused));
+        }
+        return usable;
+    }
+
+    private static boolean asksForBoringSsl(ListenerConfig config) {
+        return config.get(SslKeys.PROVIDER).equalsIgnoreCase(BORING_SSL);
+    }
+
+    private static boolean namesJdkProvider(ListenerConfig config) {
+        return !config.get(SslKeys.PROVIDER).isEmpty() && !asksForBoringSsl(config);
+    }
+
+    private static SSLContext context(ListenerConfig config) throws IOException, GeneralSecurityException {
+        SSLContext context = namesJdkProvider(config)
+                ? SSLContext.getInstance("TLS", provider(config))
+                : SSLContext.getInstance("TLS");
+        // Without trust managers, so that the JVM does not load its own certificates.
+        context.init(null, new TrustManager[0], null);
+        return context;
+    }
+
+    private static Provider provider(ListenerConfig config) throws IOException {
+        Provider provider = Security.getProvider(config.get(SslKeys.PROVIDER));
+        if (provider == null) {
+            throw StoredKeys.problem(
+                    config,
+                    SslKeys.PROVIDER,
+                    "must be " + BORING_SSL + " or a provider of this JVM: "
+                            + Stream.of(Security.getProviders())
+                                    .filter(one -> one.getService("SSLContext", "TLS") != null)
+                                    .map(Provider::getName)
+                                    .toList());
+        }
+        return provider;
+    }
+}
