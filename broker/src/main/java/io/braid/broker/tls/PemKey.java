@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.UnrecoverableKeyException;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.BadPaddingException;
@@ -101,11 +103,12 @@ record PemKey(String type, String text) {
             throw new UnrecoverableKeyException("is not set, and the private key is encrypted");
         }
         try {
+            Optional<byte[]> plain = Pbes2.decrypt(key, password);
+            if (plain.isPresent()) {
+                return plain.get();
+            }
             EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(key);
-            // PBES2 is a family; its parameters know the name of the member.
-            String algorithm = encrypted.getAlgName().startsWith("PBEWith")
-                    ? encrypted.getAlgName()
-                    : encrypted.getAlgParameters().toString();
+            String algorithm = encrypted.getAlgName();
             Cipher cipher = Cipher.getInstance(algorithm);
             cipher.init(
                     Cipher.DECRYPT_MODE,
@@ -114,8 +117,10 @@ record PemKey(String type, String text) {
             return cipher.doFinal(encrypted.getEncryptedData());
         } catch (BadPaddingException e) {
             throw new UnrecoverableKeyException("does not open the private key");
-        } catch (IOException e) {
-            throw new InvalidKeySpecException("has a private key that is encrypted in an unknown way", e);
+        } catch (IOException | NoSuchAlgorithmException | IllegalArgumentException e) {
+            throw new InvalidKeySpecException(
+                    "has a private key that is damaged or uses an unsupported encryption; convert it with openssl pkcs8 -topk8",
+                    e);
         }
     }
 

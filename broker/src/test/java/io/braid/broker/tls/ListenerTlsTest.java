@@ -64,9 +64,9 @@ class ListenerTlsTest {
                 .isEmpty();
     }
 
-    /** As {@code openssl genrsa -traditional}, {@code openssl ecparam -genkey} and {@code openssl pkcs8 -topk8} write them. */
+    /** As {@code openssl genrsa -traditional}, {@code openssl req}, {@code openssl ecparam -genkey} and {@code openssl pkcs8 -topk8} write them. */
     @ParameterizedTest
-    @ValueSource(strings = {"rsa-pkcs1", "ec-sec1", "rsa-encrypted", "rsa-encrypted-old"})
+    @ValueSource(strings = {"rsa-pkcs1", "ec-sec1", "rsa-encrypted", "rsa-encrypted-old", "ec-encrypted-des3"})
     void takesThePrivateKeysOfTheUsualTools(String name) throws Exception {
         Path file = directory.resolve(name + ".pem");
         try (InputStream made = getClass().getResourceAsStream(name + ".pem")) {
