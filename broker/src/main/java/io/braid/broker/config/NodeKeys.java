@@ -391,6 +391,11 @@ public final class NodeKeys {
                     QUEUED_MAX_REQUEST_BYTES,
                     CONNECTION_MAX_RESPONSE_BYTES)
             .section(
+                    "Memory for requests and responses",
+                    "If a listener authenticates clients, one user gets at most three quarters of what the other users leave of each budget:"
+                            + " see [protocol](protocol.md#memory).",
+                    MemoryKeys.all())
+            .section(
                     "Produce and fetch",
                     "",
                     SHARD_THREADS,
