@@ -1,5 +1,6 @@
 package io.braid.cli;
 
+import io.braid.protocol.text.ControlCharacters;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -13,6 +14,7 @@ import java.util.Optional;
 
 /**
  * The three standard streams: bytes in, bytes out, and text for errors. Text is written in UTF-8 whatever the locale.
+ * Clients choose much of that text (group ids, user names, config values), so its control characters are always escaped.
  *
  * @param out buffered; a command flushes what somebody may wait for
  */
@@ -34,11 +36,15 @@ record Console(InputStream in, OutputStream out, PrintStream err) {
 
     /** Writes a line to standard output. */
     void line(String text) {
-        text(text + "\n");
+        write(ControlCharacters.escape(text) + "\n");
     }
 
-    /** Writes to standard output. */
+    /** Writes part of a line to standard output. */
     void text(String text) {
+        write(ControlCharacters.escape(text));
+    }
+
+    private void write(String text) {
         try {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
@@ -57,6 +63,6 @@ record Console(InputStream in, OutputStream out, PrintStream err) {
 
     /** Writes a line to standard error. */
     void error(String text) {
-        err.println("braid: " + text.replaceAll("\\s*[\\r\\n]+\\s*", "; "));
+        err.println("braid: " + ControlCharacters.escape(text.replaceAll("\\s*[\\r\\n]+\\s*", "; ")));
     }
 }

@@ -1,16 +1,22 @@
 package io.braid.cli;
 
 import io.braid.client.consumer.ConsumerRecord;
+import io.braid.protocol.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Prints values, or keys and values, as they are; what is null prints nothing. */
+/**
+ * Prints values, or keys and values; null prints nothing. Pipes and files receive the exact bytes. On a terminal, control
+ * characters other than newline and tab are escaped.
+ */
 final class PlainRecordPrinter implements RecordPrinter {
 
     private final Console console;
     private final byte[] keySeparator;
     private final boolean newlineBetween;
+    private final boolean terminal;
     private boolean first = true;
 
     /**
@@ -18,6 +24,11 @@ final class PlainRecordPrinter implements RecordPrinter {
      * @param newlineBetween whether newlines go between records instead of after each
      */
     PlainRecordPrinter(Console console, Optional<byte[]> keySeparator, boolean newlineBetween) {
+        this(console, keySeparator, newlineBetween, Progress.isTerminal(1));
+    }
+
+    PlainRecordPrinter(Console console, Optional<byte[]> keySeparator, boolean newlineBetween, boolean terminal) {
+        this.terminal = terminal;
         this.console = console;
         this.keySeparator = keySeparator.orElse(null);
         this.newlineBetween = newlineBetween;
@@ -44,10 +55,15 @@ final class PlainRecordPrinter implements RecordPrinter {
         }
     }
 
-    private static void write(OutputStream out, byte[] bytes) throws IOException {
+    private void write(OutputStream out, byte[] bytes) throws IOException {
         if (bytes != null) {
-            out.write(bytes);
+            out.write(terminal ? escaped(bytes) : bytes);
         }
+    }
+
+    private static byte[] escaped(byte[] bytes) {
+        return ControlCharacters.escapeExcept(new String(bytes, StandardCharsets.UTF_8), "\n\t")
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.braid.perf.routing.RoutingCommand;
 import io.braid.perf.scaling.PartitionsCommand;
 import io.braid.perf.transactions.TransactionLoadCommand;
 import io.braid.perf.view.ViewsCommand;
+import io.braid.protocol.text.ControlCharacters;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.KafkaException;
@@ -81,7 +82,9 @@ public final class Main implements Runnable {
             Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
             String further =
                     cause.getCause() == null ? "" : ": " + cause.getCause().getMessage();
-            command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + cause.getMessage() + further);
+            command.getErr()
+                    .println(command.getCommandSpec().qualifiedName() + ": "
+                            + ControlCharacters.escape(cause.getMessage() + further));
             return 1;
         });
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.audit;
 
+import io.braid.protocol.text.ControlCharacters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +20,7 @@ final class AuditLog {
             if (c == '"' || c == '\\') {
                 quoted.append('\\');
             }
-            quoted.append(Character.isISOControl(c) ? '?' : (char) c);
+            quoted.append(ControlCharacters.isControl(c) ? '?' : (char) c);
         });
         return quoted.append('"').toString();
     }

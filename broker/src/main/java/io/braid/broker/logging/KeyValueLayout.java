@@ -1,13 +1,20 @@
 package io.braid.broker.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import io.braid.protocol.text.ControlCharacters;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.Arrays;
 
-/** A line of key=value, the message last, and a stack trace behind it if there is one. A message never makes a second line. */
+/**
+ * Formats an event as one line of key=value with the message last, followed by the stack trace if there is one. Messages
+ * of events and exceptions can contain strings from clients, so they never span lines or contain control characters.
+ */
 final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
@@ -24,16 +31,17 @@ final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
                 .append(" logger=")
                 .append(logger, logger.lastIndexOf('.') + 1, logger.length())
                 .append(' ');
-        appendOnOneLine(line, event.getFormattedMessage());
+        line.append(oneLine(event.getFormattedMessage()));
         line.append(System.lineSeparator());
         if (event.getThrowableProxy() != null) {
-            line.append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+            line.append(ThrowableProxyUtil.asString(new EscapedThrowable(event.getThrowableProxy())));
         }
         return line.toString();
     }
 
-    private static void appendOnOneLine(StringBuilder line, String message) {
+    private static String oneLine(String message) {
         String text = String.valueOf(message);
+        StringBuilder line = new StringBuilder(text.length());
         boolean broken = false;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -44,6 +52,49 @@ final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
                 line.append(' ');
             }
             broken = breaks;
+        }
+        return ControlCharacters.escape(line.toString());
+    }
+
+    /** An exception whose message, like those of its causes and suppressed exceptions, is one escaped line. */
+    private record EscapedThrowable(IThrowableProxy original) implements IThrowableProxy {
+        @Override
+        public String getMessage() {
+            return oneLine(original.getMessage());
+        }
+
+        @Override
+        public String getClassName() {
+            return original.getClassName();
+        }
+
+        @Override
+        public StackTraceElementProxy[] getStackTraceElementProxyArray() {
+            return original.getStackTraceElementProxyArray();
+        }
+
+        @Override
+        public int getCommonFrames() {
+            return original.getCommonFrames();
+        }
+
+        @Override
+        public IThrowableProxy getCause() {
+            return original.getCause() == null ? null : new EscapedThrowable(original.getCause());
+        }
+
+        @Override
+        public IThrowableProxy[] getSuppressed() {
+            return original.getSuppressed() == null
+                    ? null
+                    : Arrays.stream(original.getSuppressed())
+                            .map(EscapedThrowable::new)
+                            .toArray(IThrowableProxy[]::new);
+        }
+
+        @Override
+        public boolean isCyclic() {
+            return original.isCyclic();
         }
     }
 }

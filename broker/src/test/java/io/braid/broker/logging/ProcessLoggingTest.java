@@ -50,4 +50,18 @@ class ProcessLoggingTest {
                         "java.io.IOException: full")
                 .anyMatch(line -> line.startsWith("\tat "));
     }
+
+    @Test
+    void messagesOfEventsAndExceptionsCannotForgeLinesOrControlTheTerminal() {
+        String id = "g\u001b[2J\nforged";
+        IOException error = new IOException(id, new IllegalStateException(id));
+        error.addSuppressed(new IllegalArgumentException(id));
+        LoggingEvent event = new LoggingEvent(
+                "x", new LoggerContext().getLogger("Some"), Level.WARN, "group={}", error, new Object[] {id});
+
+        assertThat(new KeyValueLayout().doLayout(event).lines())
+                .filteredOn(line -> line.contains("forged"))
+                .hasSize(4)
+                .allMatch(line -> line.endsWith("g\\u001b[2J forged"));
+    }
 }
