@@ -35,6 +35,11 @@ final class ClientFile {
             mechanism = USUAL_MECHANISM;
         }
         Map<String, String> lines = new LinkedHashMap<>();
+        if (own.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {
+            lines.put(
+                    CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG,
+                    own.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
+        }
         lines.put(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, protocol);
         lines.put(SaslConfigs.SASL_MECHANISM, mechanism);
         lines.put(

@@ -1,18 +1,17 @@
 package io.braid.cli;
 
 import io.braid.broker.config.HostPort;
-import io.braid.broker.config.RefusedValueException;
 import io.braid.client.ClientConfig;
 import io.braid.client.network.ClientSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,13 +22,8 @@ final class ClientOptions {
     private static final int CONNECT_TIMEOUT_MS = 5000;
     private static final String CLIENT_ID = "braid-cli";
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "HOST:PORT",
-            defaultValue = "${env:BRAID_BOOTSTRAP:-127.0.0.1:9092}",
-            description = "One broker of the cluster, or several with commas. Default: $BRAID_BOOTSTRAP, else"
-                    + " 127.0.0.1:9092.")
-    private String bootstrap;
+    @Mixin
+    private BootstrapOption bootstrap = new BootstrapOption();
 
     @Option(
             names = "--property",
@@ -49,22 +43,23 @@ final class ClientOptions {
 
     /** The brokers that are named. */
     List<HostPort> brokers() {
-        List<HostPort> brokers = new ArrayList<>();
-        for (String one : bootstrap.split(",", -1)) {
-            brokers.add(address(one.trim()));
-        }
-        return brokers;
+        return bootstrap.brokers(security, properties);
+    }
+
+    private String bootstrapServers() {
+        return brokers().stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
     /** Whether there are settings for Kafka's client library. */
     boolean hasProperties() {
-        return !properties.isEmpty() || security.needsKafkaClient();
+        return !properties.keySet().stream().allMatch(Endpoint::isKey) || security.needsKafkaClient();
     }
 
-    /** What is given for Kafka's client library, but for the brokers. */
+    /** Returns the given client properties. If they name brokers, the value is replaced by the brokers in use. */
     Map<String, String> given() {
-        Map<String, String> given = new HashMap<>(security.properties());
+        Map<String, String> given = new HashMap<>(security.source().properties());
         given.putAll(properties);
+        given.replace(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers());
         return given;
     }
 
@@ -86,7 +81,7 @@ final class ClientOptions {
      */
     String reachable() {
         reach();
-        return bootstrap;
+        return bootstrapServers();
     }
 
     /** Settings for a client of Braid's, by the names of Kafka's: these, and over them what is given. */
@@ -97,6 +92,7 @@ final class ClientOptions {
         settings.putAll(security.properties());
         settings.putAll(properties);
         settings.keySet().removeIf(this::isOfSecurity); // that is for setUp
+        settings.keySet().removeIf(Endpoint::isKey);
         return settings;
     }
 
@@ -126,14 +122,14 @@ final class ClientOptions {
         settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, CLIENT_ID);
         settings.putAll(security.properties());
         settings.putAll(properties);
-        settings.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+        settings.keySet().removeIf(Endpoint::isKey);
+        settings.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers());
         return settings;
     }
 
     private void reach() {
         String problem = "";
-        for (String one : bootstrap.split(",", -1)) {
-            HostPort address = address(one.trim());
+        for (HostPort address : brokers()) {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
             } catch (IOException e) {
@@ -146,20 +142,6 @@ final class ClientOptions {
             return;
         }
         throw CliException.failed(problem);
-    }
-
-    static HostPort address(String text) {
-        try {
-            HostPort address = HostPort.parse(text);
-            if (!address.host().isEmpty() && address.port() > 0) {
-                return address;
-            }
-        } catch (RefusedValueException e) {
-            throw CliException.usage("--bootstrap=" + text + ": " + e.getMessage());
-        } catch (IllegalArgumentException e) {
-            // the message below says what is allowed
-        }
-        throw CliException.usage("--bootstrap must be HOST:PORT, not " + text);
     }
 
     private static String reason(IOException e) {

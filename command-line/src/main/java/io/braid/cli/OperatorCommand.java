@@ -24,7 +24,7 @@ abstract class OperatorCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         check();
-        return options.call(this::run);
+        return options.call(console, this::run);
     }
 
     /** Looks at the options before anybody is asked; throws a {@link CliException} when they make no sense. */

@@ -3,7 +3,6 @@ package io.braid.cli;
 import io.braid.broker.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +12,8 @@ import picocli.CommandLine.Option;
 /** Which brokers an operator's command talks to, and how it prints. */
 final class OperatorOptions {
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "HOST:PORT",
-            defaultValue = "${env:BRAID_BOOTSTRAP:-127.0.0.1:9092}",
-            description = "One broker of the cluster, or several with commas. Default: $BRAID_BOOTSTRAP, else"
-                    + " 127.0.0.1:9092.")
-    private String bootstrap;
+    @Mixin
+    private BootstrapOption bootstrap = new BootstrapOption();
 
     @Option(
             names = "--timeout",
@@ -50,10 +44,11 @@ final class OperatorOptions {
      * @return the exit code
      * @throws CliException when it refuses, or does not answer
      */
-    int call(Work work) throws InterruptedException {
+    int call(Console console, Work work) throws InterruptedException {
         if (timeoutSeconds < 1) {
             throw CliException.usage("--timeout must be at least 1");
         }
+        security.warnOfUnused(console);
         try (OperatorClient client =
                 OperatorClient.connect(brokers(), Duration.ofSeconds(timeoutSeconds), security.forBraid(Map.of()))) {
             return work.with(client);
@@ -70,10 +65,6 @@ final class OperatorOptions {
     }
 
     private List<HostPort> brokers() {
-        List<HostPort> brokers = new ArrayList<>();
-        for (String one : bootstrap.split(",", -1)) {
-            brokers.add(ClientOptions.address(one.trim()));
-        }
-        return brokers;
+        return bootstrap.brokers(security, Map.of());
     }
 }

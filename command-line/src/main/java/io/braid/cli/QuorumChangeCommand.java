@@ -25,7 +25,7 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
     }
 
     int change(AlterQuorumRequest request, String outcome, String next) throws InterruptedException {
-        AlterQuorumResponse answer = options.call(client -> client.alter(request));
+        AlterQuorumResponse answer = options.call(console, client -> client.alter(request));
         if (options.json()) {
             Map<String, Object> line = new LinkedHashMap<>();
             line.put("controller", request.nodeId());

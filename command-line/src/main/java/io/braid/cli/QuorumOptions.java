@@ -1,7 +1,6 @@
 package io.braid.cli;
 
 import io.braid.broker.config.HostPort;
-import io.braid.broker.config.RefusedValueException;
 import io.braid.client.network.ClientSecurity;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.MutualTls;
@@ -10,8 +9,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +26,8 @@ final class QuorumOptions {
     @Option(
             names = "--controller",
             paramLabel = "HOST:PORT",
-            defaultValue = "${env:BRAID_CONTROLLER:-127.0.0.1:9093}",
-            description = "controller.listener of any controller. Default: $BRAID_CONTROLLER, else 127.0.0.1:9093.")
+            description = "controller.listener of any controller. Default: bootstrap.controllers of --command-config,"
+                    + " else $BRAID_CONTROLLER, else 127.0.0.1:9093.")
     private String controller;
 
     @Option(
@@ -72,8 +74,9 @@ final class QuorumOptions {
      *
      * @throws CliException when they refuse, or do not answer
      */
-    <T> T call(Work<T> work) throws InterruptedException {
+    <T> T call(Console console, Work<T> work) throws InterruptedException {
         HostPort at = address();
+        security.warnOfUnused(console);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (QuorumClient client =
                 new QuorumClient(at.host(), at.port(), group, Duration.ofSeconds(timeoutSeconds), connect())) {
@@ -102,16 +105,22 @@ final class QuorumOptions {
         if (timeoutSeconds < 1) {
             throw CliException.usage("--timeout must be at least 1");
         }
-        try {
-            HostPort address = HostPort.parse(controller);
-            if (!address.host().isEmpty() && address.port() > 0) {
-                return address;
-            }
-        } catch (RefusedValueException e) {
-            throw CliException.usage("--controller=" + controller + ": " + e.getMessage());
-        } catch (IllegalArgumentException e) {
-            // the message below says what is allowed
+        List<HostPort> controllers =
+                Endpoint.CONTROLLERS.resolve(controller, Map.of(), security.source(), System.getenv());
+        // The client finds the active controller through any other; the last address is left to report the failure.
+        return controllers.subList(0, controllers.size() - 1).stream()
+                .filter(QuorumOptions::isReachable)
+                .findFirst()
+                .orElse(controllers.get(controllers.size() - 1));
+    }
+
+    private static boolean isReachable(HostPort address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), (int)
+                    ConnectOptions.DEFAULT.connectTimeout().toMillis());
+            return true;
+        } catch (IOException e) {
+            return false;
         }
-        throw CliException.usage("--controller must be HOST:PORT, not " + controller);
     }
 }

@@ -32,7 +32,7 @@ final class QuorumStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        QuorumStatusResponse status = options.call(client -> client.status());
+        QuorumStatusResponse status = options.call(console, client -> client.status());
         Map<String, Object> quorum = quorum(status);
         List<Map<String, Object>> voters =
                 status.info().voters().stream().map(v -> voter(status, v)).toList();

@@ -21,25 +21,39 @@ final class SecurityOptions {
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            defaultValue = "${env:BRAID_CLIENT_CONFIG}",
             description =
-                    "Properties of a Kafka client, such as security.protocol, ssl.* and sasl.*; braid secure writes such"
+                    "Properties of a Kafka client, such as bootstrap.servers, security.protocol, ssl.* and sasl.*; braid secure writes such"
                             + " a file. Default: $BRAID_CLIENT_CONFIG.")
     private Path file;
 
-    private Map<String, String> properties;
+    private Endpoint.ConfigFile source;
     private ClientSecurity security;
 
     /**
-     * What the file says; nothing without one.
+     * Returns the properties of the file, except its addresses; empty without a file.
      *
-     * @throws CliException it cannot be read
+     * @throws CliException if the file cannot be read
      */
     Map<String, String> properties() {
-        if (properties == null) {
-            properties = read();
+        Map<String, String> others = new HashMap<>(source().properties());
+        others.keySet().removeIf(Endpoint::isKey);
+        return others;
+    }
+
+    /** Returns the whole file, as {@link Endpoint} needs it. */
+    Endpoint.ConfigFile source() {
+        if (source == null) {
+            source = new Endpoint.ConfigFile(read(), file != null);
         }
-        return properties;
+        return source;
+    }
+
+    /** Reports the properties that a command ignores if it uses only the file's addresses and security settings. */
+    void warnOfUnused(Console console) {
+        properties().keySet().stream()
+                .filter(key -> !ClientSecurity.isOne(key))
+                .sorted()
+                .forEach(key -> console.error(key + " in --command-config has no effect on this command"));
     }
 
     /** Whether the file says more than Braid's own clients understand. */
@@ -88,15 +102,19 @@ final class SecurityOptions {
     }
 
     private CliException wrong(IllegalArgumentException e) {
-        return CliException.usage((file == null ? "" : file + ": ") + e.getMessage());
+        return CliException.usage((fileName().isEmpty() ? "" : fileName() + ": ") + e.getMessage());
+    }
+
+    private String fileName() {
+        return file == null ? System.getenv().getOrDefault("BRAID_CLIENT_CONFIG", "") : file.toString();
     }
 
     private Map<String, String> read() {
         Map<String, String> read = new HashMap<>();
-        if (file != null && !file.toString().isEmpty()) {
+        if (!fileName().isEmpty()) {
             Properties lines = new Properties();
             try {
-                lines.load(new StringReader(TextFile.read(file)));
+                lines.load(new StringReader(TextFile.read(Path.of(fileName()))));
             } catch (IOException | IllegalArgumentException e) {
                 throw CliException.usage(e.getMessage());
             }

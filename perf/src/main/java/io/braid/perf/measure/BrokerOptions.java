@@ -15,7 +15,10 @@ import picocli.CommandLine.ParameterException;
 /** Options that loads on coordinators have in common; a picocli mixin. */
 public final class BrokerOptions {
 
-    @Option(names = "--bootstrap", paramLabel = "HOST:PORT", required = true, description = "Any broker.")
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "HOST:PORT",
+            description = "Any broker. Default: bootstrap.servers of --command-config.")
     private String bootstrap;
 
     @Mixin
@@ -44,7 +47,7 @@ public final class BrokerOptions {
      * @throws ParameterException it is none
      */
     public InetSocketAddress address(CommandSpec command) {
-        String first = bootstrap.split(",", 2)[0];
+        String first = brokers().bootstrap().split(",", 2)[0];
         int colon = first.lastIndexOf(':');
         if (colon < 0) {
             throw new ParameterException(command.commandLine(), "--bootstrap is HOST:PORT");

@@ -9,7 +9,10 @@ import picocli.CommandLine.ParameterException;
 
 /** Options that loads have in common; a picocli mixin. Each list of numbers means a run, and a result line, for each of them. */
 public final class LoadOptions {
-    @Option(names = "--bootstrap", paramLabel = "HOST:PORT,...", required = true, description = "Any brokers.")
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "HOST:PORT,...",
+            description = "Any brokers. Default: bootstrap.servers of --command-config.")
     private String bootstrap;
 
     @Mixin

@@ -1,7 +1,10 @@
 package io.braid.perf.measure;
 
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** How tools show brokers who they are; a picocli mixin. */
@@ -16,9 +19,27 @@ public final class SecurityOptions {
                     + " --bootstrap names. Default: $BRAID_CLIENT_CONFIG.")
     private ClientProperties properties;
 
-    /** These brokers, as the file says. */
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    /**
+     * Returns the brokers with the file's properties.
+     *
+     * @param bootstrap the value of {@code --bootstrap}; null selects the file's {@code bootstrap.servers}
+     * @throws ParameterException if neither names a broker
+     */
     public Brokers brokers(String bootstrap) {
-        return new Brokers(bootstrap, properties == null ? ClientProperties.NONE : properties);
+        ClientProperties file = properties == null ? ClientProperties.NONE : properties;
+        if (bootstrap != null) {
+            return new Brokers(bootstrap, file);
+        }
+        String servers = file.forKafka().getOrDefault("bootstrap.servers", "");
+        if (servers.isEmpty()) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "no broker is named: pass --bootstrap, or set bootstrap.servers in --command-config");
+        }
+        return new Brokers(servers.replaceAll("\\s|[\\w.-]+://", ""), file);
     }
 
     /** Reads the file when the command line is read, so that what is wrong with it is wrong usage. */
