@@ -177,7 +177,7 @@ final class BrokerRole implements AutoCloseable {
         this.inFlight = new InFlightBytes(memory.requestBytes());
         this.gateways = GatewayView.of(config).listeners();
         this.connections = new ClientConnections(config.values(), handlers.background());
-        connections.quota().admit(handlers.throttle()::admits);
+        connections.quota().admit(handlers.quotas()::admits);
         this.emptyTopics = new EmptyTopics(
                 config.node().nodeId(),
                 metadata,
@@ -212,7 +212,7 @@ final class BrokerRole implements AutoCloseable {
                 (image, changes) -> {
                     handlers.groups().apply(image, changes);
                     handlers.transactions().apply(image);
-                    handlers.throttle().onImage(image, changes);
+                    handlers.quotas().onImage(image, changes);
                 });
         gauges(metrics);
         this.recovered = CompletableFuture.runAsync(

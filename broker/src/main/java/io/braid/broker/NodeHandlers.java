@@ -35,6 +35,7 @@ import io.braid.broker.produce.ProduceHandler;
 import io.braid.broker.quota.AlterClientQuotasHandler;
 import io.braid.broker.quota.ClientThrottle;
 import io.braid.broker.quota.DescribeClientQuotasHandler;
+import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.quota.QuotasPageHandler;
 import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
@@ -88,6 +89,7 @@ final class NodeHandlers implements AutoCloseable {
     private final WatchHandler watch;
     private final SaslHandlers logins;
     private final HandlerTable table;
+    private final QuotaAccounts quotas;
     private final ClientThrottle throttle;
     private final StoredLimits stored;
     private final AuditedAuthorizer refusals;
@@ -115,6 +117,7 @@ final class NodeHandlers implements AutoCloseable {
                 .authorizer(() -> metadata.image().acls()));
         Authorizer authorizer = refusals;
         PartitionLookup lookup = new PartitionLookup(shards, metadata, authorizer, coldReads);
+        quotas = new QuotaAccounts(System::nanoTime, metrics.quotas());
         fetch = new FetchHandler(
                 config.node().nodeId(),
                 config.requests().rackAwareFetch(),
@@ -127,7 +130,8 @@ final class NodeHandlers implements AutoCloseable {
                         LONGEST_FETCH_WAIT_MS,
                         memory.fetchBytes()),
                 metrics.traffic(),
-                authorizer);
+                authorizer,
+                quotas::readQuota);
         LogDirs logDirs = new ShardLogDirs(logs, shards);
         stored = new StoredLimits(
                 config.node().nodeId(),
@@ -251,7 +255,7 @@ final class NodeHandlers implements AutoCloseable {
         logins = SaslHandlers.of(config, metadata, authorizer);
         logins.addTo(builder);
         table = builder.build();
-        throttle = new ClientThrottle(table, metadata::image, System::nanoTime, metrics.quotas());
+        throttle = new ClientThrottle(table, metadata::image, authorizer, quotas, memory.requestBytes());
     }
 
     HandlerTable table() {
@@ -263,8 +267,8 @@ final class NodeHandlers implements AutoCloseable {
         return new ChangeAudit(throttle);
     }
 
-    ClientThrottle throttle() {
-        return throttle;
+    QuotaAccounts quotas() {
+        return quotas;
     }
 
     StoredLimits stored() {

@@ -3,6 +3,7 @@ package io.braid.broker.fetch;
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PartitionLeaderHints;
+import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -44,11 +46,13 @@ public final class FetchHandler implements ApiHandler {
     private final FetchService service;
     private final TrafficListener traffic;
     private final Authorizer authorizer;
+    private final Function<RequestContext, ReadQuota> quotas;
 
     /**
      * @param brokerId this broker
      * @param rackAware whether consumers are sent to a replica in their rack (KIP-392)
      * @param readers runs reads that may wait for a disk; bounded
+     * @param quotas returns the quota of the client that sent a fetch
      */
     public FetchHandler(
             int brokerId,
@@ -58,7 +62,8 @@ public final class FetchHandler implements ApiHandler {
             Executor readers,
             FetchLimits limits,
             TrafficListener traffic,
-            Authorizer authorizer) {
+            Authorizer authorizer,
+            Function<RequestContext, ReadQuota> quotas) {
         this.service = new FetchService(
                 shards,
                 metadata,
@@ -72,6 +77,7 @@ public final class FetchHandler implements ApiHandler {
                 new AtomicInteger());
         this.traffic = traffic;
         this.authorizer = authorizer;
+        this.quotas = quotas;
     }
 
     /** Fetches that wait for data; any thread. */
@@ -237,6 +243,7 @@ public final class FetchHandler implements ApiHandler {
                         prefix -> authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix),
                         request.rackId(),
                         ctx.listener()),
+                quotas.apply(ctx),
                 found -> {
                     client.round = null;
                     done(client, ctx, response(ctx, session, found));

@@ -58,6 +58,12 @@ final class FetchReading {
         return new Found(bytes, full);
     }
 
+    /** Finds the ends and errors of the partitions for a client that has exceeded its quota. */
+    static Found readNothing(List<FetchPartition> partitions) {
+        partitions.forEach(FetchReading::prepare);
+        return new Found(0, partitions.stream().anyMatch(FetchPartition::hasDataToRead));
+    }
+
     private static void prepare(FetchPartition p) {
         try {
             p.compareEpochs();

@@ -1,6 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.handler.LeaderEpochs;
+import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.view.ViewReader;
@@ -43,6 +44,7 @@ final class FetchRound {
     private final FetchSession session;
     private final EventExecutor eventLoop;
     private final FetchTerms terms;
+    private final ReadQuota quota;
     private final long deadlineNs;
     private final Answer answer;
 
@@ -59,14 +61,22 @@ final class FetchRound {
     private boolean looking;
     private int looks;
     private boolean overdue;
+    private boolean overQuota; // at the latest read
     private Future<?> timer;
     private boolean waits;
 
-    FetchRound(FetchService service, FetchSession session, EventExecutor eventLoop, FetchTerms terms, Answer answer) {
+    FetchRound(
+            FetchService service,
+            FetchSession session,
+            EventExecutor eventLoop,
+            FetchTerms terms,
+            ReadQuota quota,
+            Answer answer) {
         this.service = service;
         this.session = session;
         this.eventLoop = eventLoop;
         this.terms = terms;
+        this.quota = quota;
         this.deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(terms.maxWaitMs());
         this.answer = answer;
         this.interested = terms.keepsInterests();
@@ -224,13 +234,23 @@ final class FetchRound {
     }
 
     private FetchReading.Found read(List<FetchPartition> partitions) {
-        return FetchReading.read(partitions, terms.minBytes(), terms.maxBytes(), service.allocator(), service.budget());
+        // The quota is checked and charged here and not on arrival, because many fetches may wait for the same records.
+        int allowedBytes = quota.allowedBytes();
+        overQuota = allowedBytes == 0;
+        if (overQuota) {
+            return FetchReading.readNothing(partitions);
+        }
+        int maxBytes = Math.min(terms.maxBytes(), allowedBytes);
+        FetchReading.Found found =
+                FetchReading.read(partitions, terms.minBytes(), maxBytes, service.allocator(), service.budget());
+        quota.charge(found.bytes());
+        return found;
     }
 
     private void conclude(FetchReading.Found found) {
         looking = false;
         if (abandoned) {
-            releaseRecords();
+            releaseRecords(found);
             return;
         }
         boolean mustAnswer =
@@ -238,7 +258,7 @@ final class FetchRound {
         if (mustAnswer || found.bytes() >= terms.minBytes() || overdue || System.nanoTime() - deadlineNs >= 0) {
             finish();
         } else {
-            releaseRecords();
+            releaseRecords(found);
             candidates.forEach(p -> {
                 if (p.hasDataToRead() || p.error() != Errors.NONE) {
                     session.markReady(p);
@@ -266,7 +286,9 @@ final class FetchRound {
         }
         List<FetchPartition> named = new ArrayList<>();
         for (FetchPartition p : candidates) {
-            p.moveOn(service.allocator());
+            if (!overQuota) {
+                p.moveOn(service.allocator());
+            }
             boolean read = p.records().sizeInBytes() > 0;
             if (terms.answersAll() || read || p.hasNews()) {
                 named.add(p);
@@ -374,7 +396,8 @@ final class FetchRound {
                         () -> {}));
     }
 
-    private void releaseRecords() {
+    private void releaseRecords(FetchReading.Found found) {
+        quota.charge(-found.bytes());
         candidates.forEach(p -> p.takeRecords().release());
     }
 }

@@ -92,6 +92,12 @@ final class ClientQuotas {
                         holder));
     }
 
+    /** Returns the byte rate of all writes to the topics with a prefix. */
+    Optional<Quota> ofPrefix(String prefix) {
+        QuotaEntity holder = QuotaEntity.prefix(prefix);
+        return quota(QuotaKey.PRODUCER_BYTE_RATE, holder, holder);
+    }
+
     private Optional<Quota> quota(QuotaKey key, QuotaEntity entity, QuotaEntity holder) {
         Configs quotas = byEntity.get(entity.text());
         String rate = quotas == null ? null : quotas.get(key.key());

@@ -1,195 +1,119 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.handler.HandlerTable;
-import io.braid.broker.quota.ClientQuotas.Quota;
+import io.braid.broker.security.Authorizer;
+import io.braid.broker.security.Caller;
 import io.braid.image.ClusterImage;
-import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
+import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
-import io.braid.protocol.page.DeletePrefixResponse;
-import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps clients within their quotas (KIP-219): who has used too much is answered at once, told how long to wait, and not read
- * from for that long. Without quotas it costs a look. Thread-safe.
+ * Keeps clients within their quotas. A client that exceeds one gets its response immediately, with the time to wait (KIP-219). If it
+ * sends more anyway, on any connection, those requests wait before they are served. Thread-safe.
  */
 public final class ClientThrottle implements RequestHandler {
-    /** Longest wait for one answer: beyond it, clients would take the connection for dead. */
-    private static final int LONGEST_WAIT_MS = 10_000;
-
     private final HandlerTable handlers;
     private final Supplier<ClusterImage> metadata;
-    private final LongSupplier clockNs;
-    private final TokenBuckets buckets;
-    private volatile ClientQuotas quotas = ClientQuotas.NONE;
+    private final Authorizer authorizer;
+    private final QuotaAccounts accounts;
+    private final HeldBytes held;
 
-    /** @param clockNs as {@link System#nanoTime} */
+    /** @param requestBytes the memory for all requests of clients */
     public ClientThrottle(
-            HandlerTable handlers, Supplier<ClusterImage> metadata, LongSupplier clockNs, QuotaListener listener) {
-        this.buckets = new TokenBuckets(listener);
+            HandlerTable handlers,
+            Supplier<ClusterImage> metadata,
+            Authorizer authorizer,
+            QuotaAccounts accounts,
+            long requestBytes) {
         this.handlers = handlers;
         this.metadata = metadata;
-        this.clockNs = clockNs;
-    }
-
-    /** Takes the quotas of a newer image; {@code changes} are empty where they are not known. */
-    public void onImage(ClusterImage image, Optional<ImageChanges> changes) {
-        if (changes.map(ImageChanges::configsChanged).orElse(true)) {
-            quotas = ClientQuotas.of(image);
-        }
-        buckets.sweep(clockNs.getAsLong());
-    }
-
-    /** Whether an address may open another connection now. */
-    public boolean admits(InetAddress address) {
-        Optional<Quota> quota = quotas.ofAddress(address.getHostAddress());
-        return quota.isEmpty()
-                || buckets.takeIfFree(QuotaKey.CONNECTION_CREATION_RATE, quota.get(), 1, clockNs.getAsLong());
+        this.authorizer = authorizer.quietly();
+        this.accounts = accounts;
+        this.held = new HeldBytes(requestBytes);
     }
 
     @Override
     public void handle(RequestContext request) {
-        ClientQuotas now = quotas;
-        if (now.isEmpty()) {
+        // Before authentication all clients are ANONYMOUS, so one of them could delay the logins of all others.
+        if ((accounts.isEmpty() && held.isEmpty()) || !request.connection().loggedIn()) {
             handlers.handle(request);
             return;
         }
-        Usage usage = new Usage(now, request);
-        if (usage.mayChangeTopics()) {
-            usage.countWritten();
-            request.beforeAnswer(usage::onAnswer);
-            handlers.handle(request);
-            usage.handled();
+        RequestUsage usage = new RequestUsage(accounts, request);
+        if (accounts.uses(QuotaKey.PRODUCER_BYTE_RATE) && request.body() instanceof ProduceRequestData produce) {
+            usage.write(accounts.of(QuotaKey.PRODUCER_BYTE_RATE, request), request.sizeBytes());
+            bytesByPrefix(request, produce).forEach((prefix, bytes) -> usage.write(accounts.ofPrefix(prefix), bytes));
+        } else if (accounts.uses(QuotaKey.CONTROLLER_MUTATION_RATE) && TopicMutations.changesTopics(request)) {
+            usage.mutate(TopicMutations.of(request.body(), metadata.get()));
+        }
+        boolean behindOthers = request.connection()
+                .get(ThrottledConnection.class)
+                .filter(ThrottledConnection::holdsRequests)
+                .isPresent();
+        if (behindOthers || usage.admissionMs() > 0) {
+            throttled(request.connection()).hold(usage);
         } else {
-            request.beforeAnswer(usage::onAnswer);
-            handlers.refuse(request, Errors.THROTTLING_QUOTA_EXCEEDED);
+            serve(usage);
         }
     }
 
-    /** What one request uses. */
-    private final class Usage {
-        private final ClientQuotas quotas;
-        private final RequestContext request;
-        private final long begunNs = clockNs.getAsLong();
-        private volatile long handledNs = -1;
-        private int mutationsWaitMs;
-        private int writtenWaitMs; // from the begin on
-
-        Usage(ClientQuotas quotas, RequestContext request) {
-            this.quotas = quotas;
-            this.request = request;
+    private void serve(RequestUsage usage) {
+        RequestContext request = usage.request();
+        List<Delay> pause = usage.start();
+        if (!pause.isEmpty() && !request.isForwarded()) {
+            throttled(request.connection()).pause(request, pause);
         }
-
-        private int use(QuotaKey key, double amount) {
-            Optional<Quota> quota = quotas.of(key, request.principal().name(), request.clientId());
-            return quota.isEmpty() ? 0 : buckets.take(key, quota.get(), amount, clockNs.getAsLong());
+        if (usage.isRejected()) {
+            handlers.refuse(request, Errors.THROTTLING_QUOTA_EXCEEDED);
+        } else {
+            handlers.handle(request);
         }
+        usage.handled();
+    }
 
-        /**
-         * Counts the partitions that the request makes or deletes. False for a client that has made too many before, and
-         * knows the error that says so (KIP-599).
-         */
-        boolean mayChangeTopics() {
-            if (!quotas.uses(QuotaKey.CONTROLLER_MUTATION_RATE) || !TopicMutations.changesTopics(request)) {
-                return true;
+    private ThrottledConnection throttled(ConnectionState connection) {
+        return connection.get(ThrottledConnection.class).orElseGet(() -> {
+            ThrottledConnection created = new ThrottledConnection(connection, held, accounts::nowNs, this::serve);
+            connection.put(created);
+            return created;
+        });
+    }
+
+    /** Sums the records for each prefix with a byte rate. Topics that the client may not write to cost their owner nothing. */
+    private Map<String, Double> bytesByPrefix(RequestContext request, ProduceRequestData produce) {
+        ClusterImage image = metadata.get();
+        Map<String, Double> bytes = new HashMap<>();
+        for (ProduceRequestData.TopicProduceData sent : produce.topicData()) {
+            Optional<TopicImage> topic = sent.name().isEmpty() ? image.topic(sent.topicId()) : image.topic(sent.name());
+            if (topic.isEmpty()) {
+                continue;
             }
-            mutationsWaitMs = use(QuotaKey.CONTROLLER_MUTATION_RATE, 0);
-            boolean knowsTheError = TopicMutations.knowsTheError(request);
-            if (mutationsWaitMs > 0 && knowsTheError) {
-                return false;
-            }
-            int waitMs = use(QuotaKey.CONTROLLER_MUTATION_RATE, TopicMutations.partitions(request, metadata.get()));
-            mutationsWaitMs = knowsTheError ? 0 : waitMs; // the others hear of it when they ask for more
-            return true;
-        }
-
-        /**
-         * Counts what is written, as soon as it has come: a producer has several requests on the way, and if they were all taken before the
-         * first one is answered, others would wait for all of them at once.
-         */
-        void countWritten() {
-            if (quotas.uses(QuotaKey.PRODUCER_BYTE_RATE) && request.body() instanceof ProduceRequestData produce) {
-                writtenWaitMs = use(QuotaKey.PRODUCER_BYTE_RATE, request.sizeBytes());
-                countPrefixes(produce);
-                if (writtenWaitMs > 0) {
-                    request.muteNow(Math.min(writtenWaitMs, LONGEST_WAIT_MS));
+            String name = topic.get().name();
+            for (TopicLimits.Use prefix : image.topicLimits().of(name)) {
+                if (prefix.limits().get(QuotaKey.PRODUCER_BYTE_RATE.key()) != null
+                        && authorizer.allowsOnTopic(Caller.of(request), AclOperation.WRITE, name)) {
+                    bytes.merge(prefix.prefix(), bytes(sent), Double::sum);
                 }
             }
         }
-
-        private void countPrefixes(ProduceRequestData produce) {
-            ClusterImage image = metadata.get();
-            for (ProduceRequestData.TopicProduceData topic : produce.topicData()) {
-                String name = topic.name().isEmpty()
-                        ? image.topic(topic.topicId()).map(TopicImage::name).orElse("")
-                        : topic.name();
-                for (TopicLimits.Use prefix : image.topicLimits().of(name)) {
-                    writtenWaitMs = Math.max(writtenWaitMs, write(prefix, bytes(topic)));
-                }
-            }
-        }
-
-        private int write(TopicLimits.Use prefix, double bytes) {
-            String rate = prefix.limits().get(QuotaKey.PRODUCER_BYTE_RATE.key());
-            return rate == null
-                    ? 0
-                    : buckets.take(
-                            QuotaKey.PRODUCER_BYTE_RATE,
-                            new Quota(QuotaEntity.prefix(prefix.prefix()), Double.parseDouble(rate)),
-                            bytes,
-                            clockNs.getAsLong());
-        }
-
-        /** The event loop is done with it, though it may not be answered yet. */
-        void handled() {
-            handledNs = clockNs.getAsLong();
-        }
-
-        /** @param answer null for a request that gets none */
-        void onAnswer(ApiMessage answer) {
-            long untilNs = handledNs >= 0 ? handledNs : clockNs.getAsLong();
-            if (answer instanceof DeletePrefixResponse) {
-                use(QuotaKey.CONTROLLER_MUTATION_RATE, (double)
-                        TopicMutations.partitions(answer)); // whoever deletes more will hear of it
-            }
-            int waitMs = Math.max(mutationsWaitMs, use(QuotaKey.REQUEST_PERCENTAGE, (untilNs - begunNs) / 1e9 * 100));
-            if (writtenWaitMs > 0) {
-                long waitedMs = (clockNs.getAsLong() - begunNs) / 1_000_000;
-                waitMs = (int) Math.max(waitMs, writtenWaitMs - waitedMs);
-            } else if (answer instanceof FetchResponseData fetched) {
-                waitMs = Math.max(waitMs, use(QuotaKey.CONSUMER_BYTE_RATE, bytes(fetched)));
-            }
-            if (waitMs > 0) {
-                waitMs = Math.min(waitMs, LONGEST_WAIT_MS);
-                ThrottleTime.tell(answer, waitMs);
-                request.muteAfterAnswer(waitMs);
-            }
-        }
+        return bytes;
     }
 
     private static double bytes(ProduceRequestData.TopicProduceData topic) {
         double bytes = 0;
         for (ProduceRequestData.PartitionProduceData partition : topic.partitionData()) {
             bytes += partition.records() == null ? 0 : partition.records().sizeInBytes();
-        }
-        return bytes;
-    }
-
-    private static double bytes(FetchResponseData answer) {
-        double bytes = 0;
-        for (FetchResponseData.FetchableTopicResponse topic : answer.responses()) {
-            for (FetchResponseData.PartitionData partition : topic.partitions()) {
-                bytes += partition.records() == null ? 0 : partition.records().sizeInBytes();
-            }
         }
         return bytes;
     }

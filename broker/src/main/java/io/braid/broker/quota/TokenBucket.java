@@ -1,57 +1,47 @@
 package io.braid.broker.quota;
 
 /**
- * What may be used of something that has a rate: as much as comes in a second can be saved up, and who takes more is in debt
- * and has to wait. Thread-safe.
+ * Tracks the use of a rate. Unused quota accumulates up to a burst; use beyond that becomes debt, which the rate pays off. Not
+ * thread-safe.
  */
 final class TokenBucket {
-    private static final double SAVED_SECONDS = 1;
-
-    private double debt; // negative: saved up
+    private final double burstSeconds;
+    private double debt; // negative while quota is saved up
     private double rate;
     private long lastNs;
 
-    TokenBucket(double rate, long nowNs) {
+    /** Creates a full bucket that holds {@code burstSeconds} of the rate. */
+    TokenBucket(double rate, double burstSeconds, long nowNs) {
         this.rate = rate;
-        this.debt = -rate * SAVED_SECONDS;
+        this.burstSeconds = burstSeconds;
+        this.debt = -rate * burstSeconds;
         this.lastNs = nowNs;
     }
 
     /**
-     * Takes something, whether there is enough or not.
+     * Charges an amount, even if that causes debt. A negative amount is a refund.
      *
-     * @param newRate a second, from now on
-     * @return milliseconds until the debt is paid; 0 if there is none
+     * @param newRate per second; it also applies to the existing debt
+     * @return milliseconds until the debt is paid off; 0 if there is none
      */
-    synchronized int take(double amount, double newRate, long nowNs) {
-        pay(nowNs);
-        if (newRate != rate) {
-            debt *= newRate / rate; // whoever waits does so for as long as before
-            rate = newRate;
+    long take(double amount, double newRate, long nowNs) {
+        pay(Math.max(rate, newRate), nowNs); // the time of a change is unknown, so the client gets the higher rate
+        rate = newRate;
+        double full = -rate * burstSeconds;
+        debt = Math.max(full, Math.max(full, debt) + amount);
+        return debt <= 0 ? 0 : (long) Math.ceil(debt / rate * 1000);
+    }
+
+    /** Returns whether the bucket is in the same state as a new one. */
+    boolean isFull(long nowNs) {
+        pay(rate, nowNs);
+        return debt <= -rate * burstSeconds;
+    }
+
+    private void pay(double atRate, long nowNs) {
+        if (nowNs - lastNs > 0) { // threads read the clock before they reach the bucket
+            debt = Math.max(-atRate * burstSeconds, debt - atRate * (nowNs - lastNs) / 1e9);
+            lastNs = nowNs;
         }
-        debt += amount;
-        return debt <= 0 ? 0 : (int) Math.min(Integer.MAX_VALUE, Math.ceil(debt / rate * 1000));
-    }
-
-    /**
-     * Takes something only if nobody has to wait for it: who is sent away has used nothing.
-     *
-     * @return whether it was taken
-     */
-    synchronized boolean takeIfFree(double amount, double newRate, long nowNs) {
-        boolean free = take(amount, newRate, nowNs) == 0;
-        debt -= free ? 0 : amount;
-        return free;
-    }
-
-    /** Whether it is as a new one would be. */
-    synchronized boolean isFull(long nowNs) {
-        pay(nowNs);
-        return debt <= -rate * SAVED_SECONDS;
-    }
-
-    private void pay(long nowNs) {
-        debt = Math.max(-rate * SAVED_SECONDS, debt - rate * Math.max(0, nowNs - lastNs) / 1e9);
-        lastNs = nowNs;
     }
 }

@@ -5,16 +5,24 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.page.DeletePrefixRequest;
 import io.braid.protocol.page.DeletePrefixResponse;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 
-/** Which requests change topics, and how many partitions they make or delete (KIP-599). */
+/** The partitions that one request creates or deletes (KIP-599). Not changed after its creation. */
 final class TopicMutations {
     private static final int CREATE_KNOWS = 6;
     private static final int DELETE_KNOWS = 5;
     private static final int GROW_KNOWS = 3;
+
+    private final Map<String, Long> byTopic = new HashMap<>();
 
     private TopicMutations() {}
 
@@ -37,36 +45,67 @@ final class TopicMutations {
         return request.apiVersion() >= since;
     }
 
-    /** Of a deletion by prefix they are known when it is answered: {@link #partitions(ApiMessage)}. */
-    static int partitions(RequestContext request, ClusterImage image) {
-        int partitions = 0;
-        if (request.body() instanceof CreateTopicsRequestData create) {
-            for (CreateTopicsRequestData.CreatableTopic topic : create.topics()) {
-                partitions += Math.max(
-                        1, Math.max(topic.numPartitions(), topic.assignments().size()));
-            }
-        } else if (request.body() instanceof CreatePartitionsRequestData grow) {
-            for (CreatePartitionsRequestData.CreatePartitionsTopic topic : grow.topics()) {
-                int now = image.topic(topic.name())
-                        .map(TopicImage::partitionCount)
-                        .orElse(0);
-                partitions += Math.max(0, topic.count() - now);
-            }
-        } else if (request.body() instanceof DeleteTopicsRequestData delete) {
-            for (String name : delete.topicNames()) {
-                partitions += image.topic(name).map(TopicImage::partitionCount).orElse(0);
-            }
-            for (DeleteTopicsRequestData.DeleteTopicState topic : delete.topics()) {
-                partitions += (topic.name() == null ? image.topic(topic.topicId()) : image.topic(topic.name()))
-                        .map(TopicImage::partitionCount)
-                        .orElse(0);
-            }
+    /** Counts the partitions that a request would change. Those of a deletion by prefix are known only from its response. */
+    static TopicMutations of(ApiMessage request, ClusterImage image) {
+        TopicMutations planned = new TopicMutations();
+        if (request instanceof CreateTopicsRequestData create) {
+            create.topics()
+                    .forEach(topic -> planned.add(
+                            topic.name(),
+                            Math.max(
+                                    1,
+                                    Math.max(
+                                            topic.numPartitions(),
+                                            topic.assignments().size()))));
+        } else if (request instanceof CreatePartitionsRequestData grow) {
+            grow.topics().forEach(topic -> image.topic(topic.name())
+                    .ifPresent(known -> planned.add(known.name(), (long) topic.count() - known.partitionCount())));
+        } else if (request instanceof DeleteTopicsRequestData delete) {
+            delete.topicNames().forEach(name -> image.topic(name).ifPresent(planned::add));
+            delete.topics()
+                    .forEach(topic -> (topic.name() == null ? image.topic(topic.topicId()) : image.topic(topic.name()))
+                            .ifPresent(planned::add));
         }
-        return partitions;
+        return planned;
     }
 
-    /** Those that only the answer tells of. */
-    static long partitions(ApiMessage answer) {
-        return answer instanceof DeletePrefixResponse deleted ? deleted.partitions() : 0;
+    private void add(TopicImage topic) {
+        add(topic.name(), topic.partitionCount());
+    }
+
+    private void add(String topic, long partitions) {
+        byTopic.merge(topic, Math.max(0, partitions), Math::max);
+    }
+
+    /** Returns the partitions that the request would change. */
+    long partitions() {
+        return byTopic.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the partitions that the request did change. As in Kafka, a rejected topic costs nothing. */
+    long partitions(ApiMessage response) {
+        if (response instanceof CreateTopicsResponseData created) {
+            return created.topics().stream()
+                    .mapToLong(topic -> Math.max(topic.numPartitions(), changed(topic.name(), topic.errorCode())))
+                    .sum();
+        }
+        if (response instanceof CreatePartitionsResponseData grown) {
+            return grown.results().stream()
+                    .mapToLong(topic -> changed(topic.name(), topic.errorCode()))
+                    .sum();
+        }
+        if (response instanceof DeleteTopicsResponseData deleted) {
+            return deleted.responses().stream()
+                    .mapToLong(topic -> changed(topic.name(), topic.errorCode()))
+                    .sum();
+        }
+        return response instanceof DeletePrefixResponse deleted ? deleted.partitions() : 0;
+    }
+
+    /** Counts a change that timed out too, because the controller may still apply it. */
+    private long changed(String topic, short error) {
+        return error == Errors.NONE.code() || error == Errors.REQUEST_TIMED_OUT.code()
+                ? byTopic.getOrDefault(topic, 0L)
+                : 0;
     }
 }

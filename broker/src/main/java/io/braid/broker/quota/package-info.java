@@ -1,8 +1,8 @@
 /**
- * How much clients may do: bytes, time, changes to topics and connections a second, by user, client id and address.
+ * Quotas: bytes, request time, topic changes and connections per second, by user, client id, address and topic prefix.
  *
- * <p>Quotas are settings in the cluster's metadata ({@link io.braid.broker.quota.ClientQuotas}). Each broker keeps them for
- * itself, as Kafka's do: {@link io.braid.broker.quota.ClientThrottle}, to be read first, stands before all handlers, says in an
- * answer how long the client is to wait, and lets its connection wait (KIP-219).
+ * <p>Quotas are settings in the cluster's metadata ({@link io.braid.broker.quota.ClientQuotas}). As in Kafka, each broker tracks their
+ * use separately ({@link io.braid.broker.quota.QuotaAccounts}). Read {@link io.braid.broker.quota.ClientThrottle} first: it runs on
+ * the event loop before all handlers, charges requests, and delays those of clients in debt.
  */
 package io.braid.broker.quota;

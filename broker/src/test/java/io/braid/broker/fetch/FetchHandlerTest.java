@@ -3,6 +3,7 @@ package io.braid.broker.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.security.Authorizer;
 import io.braid.controller.Command;
@@ -39,7 +40,8 @@ class FetchHandlerTest {
             Runnable::run,
             new FetchLimits(1 << 20, 10, 1000, 1 << 20),
             new Unheard(),
-            Authorizer.ALLOW_ALL);
+            Authorizer.ALLOW_ALL,
+            fetch -> ReadQuota.NONE);
 
     /** Else it would hold a partition twice, and the client would wait for the one of which it is told nothing. */
     @ParameterizedTest

@@ -9,7 +9,7 @@ class TokenBucketTest {
 
     @Test
     void aSecondIsSavedUpAndMoreHasToBeWaitedFor() {
-        TokenBucket bucket = new TokenBucket(100, 0);
+        TokenBucket bucket = new TokenBucket(100, 1, 0);
 
         assertThat(bucket.take(100, 100, 0)).isZero();
         assertThat(bucket.take(50, 100, 0)).isEqualTo(500);
@@ -23,7 +23,7 @@ class TokenBucketTest {
 
     @Test
     void overALongTimeNobodyGetsMoreThanTheRate() {
-        TokenBucket bucket = new TokenBucket(1_000, 0);
+        TokenBucket bucket = new TokenBucket(1_000, 1, 0);
         long nowMs = 0;
         long taken = 0;
         while (nowMs < 60_000) {
@@ -34,20 +34,18 @@ class TokenBucketTest {
     }
 
     @Test
-    void whoIsSentAwayKeepsNobodyElseOut() {
-        TokenBucket bucket = new TokenBucket(10, 0);
-        int let = 0;
-        for (int ms = 0; ms < 10_000; ms++) { // a hundred times as often as allowed
-            let += bucket.takeIfFree(1, 10, ms * MS) ? 1 : 0;
-        }
-        assertThat(let).isBetween(108, 110);
+    void aRaisedRateAppliesToExistingDebt() {
+        TokenBucket bucket = new TokenBucket(100, 1, 0);
+        assertThat(bucket.take(10_100, 100, 0)).isEqualTo(100_000);
+        assertThat(bucket.take(0, 10_000, 0)).isEqualTo(1_000);
+        assertThat(bucket.take(0, 10_000, 1_000 * MS)).isZero();
     }
 
     @Test
-    void anotherRateHoldsAtOnceAndWaitsStayAsLong() {
-        TokenBucket bucket = new TokenBucket(100, 0);
-        assertThat(bucket.take(300, 100, 0)).isEqualTo(2_000);
-        assertThat(bucket.take(0, 1_000, 0)).isEqualTo(2_000);
-        assertThat(bucket.take(1_000, 1_000, 0)).isEqualTo(3_000);
+    void neitherRefundsNorStaleClockReadingsAddQuota() {
+        TokenBucket bucket = new TokenBucket(100, 1, 1_000 * MS);
+        bucket.take(-5_000, 100, 1_000 * MS);
+        assertThat(bucket.take(200, 100, 0)).isEqualTo(1_000);
+        assertThat(bucket.take(0, 100, 1_000 * MS)).isEqualTo(1_000);
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.ShardLooks;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.records.FetchedRecords;
@@ -66,6 +67,7 @@ public final class SimulatedFetchSession {
                         session,
                         ImmediateEventExecutor.INSTANCE,
                         terms,
+                        ReadQuota.NONE,
                         partitions -> respond.accept(partitions.stream()
                                 .map(SimulatedFetchSession::result)
                                 .toList()))

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,6 +36,7 @@ final class RecordReading {
     private RecordMerge merge;
     private long answerBytes;
     private long scannedBytes;
+    private boolean overQuota;
     private int nextBytes = FIRST_BYTES;
 
     private RecordReading(RecordSource source, RecordQuery query) {
@@ -108,7 +110,7 @@ final class RecordReading {
         if (isFull()) {
             return CompletableFuture.completedFuture(answer());
         }
-        if (left <= 0 || merge.heldBytes() > MAX_HELD_BYTES || System.nanoTime() - begunNs > MAX_NS) {
+        if (left <= 0 || overQuota || merge.heldBytes() > MAX_HELD_BYTES || System.nanoTime() - begunNs > MAX_NS) {
             while (!isFull()) {
                 Optional<StoredRecord> rest = merge.poll();
                 if (rest.isEmpty()) {
@@ -120,10 +122,21 @@ final class RecordReading {
         }
         int bytes = (int) Math.min(left, nextBytes);
         nextBytes = Math.min(LARGEST_BYTES, nextBytes * 2);
-        return source.fetch(wanted, bytes, 0).thenCompose(fetched -> {
-            take(fetched);
-            return step();
-        });
+        return source.fetch(wanted, bytes, 0)
+                .thenAccept(this::take)
+                .exceptionally(this::endIfOverQuota)
+                .thenCompose(taken -> step());
+    }
+
+    /** Ends the page early, so that the client gets the records that its quota was charged for. */
+    private Void endIfOverQuota(Throwable failure) {
+        overQuota = scannedBytes > 0
+                && failure.getCause() instanceof Refusal refusal
+                && refusal.code().equals(Errors.THROTTLING_QUOTA_EXCEEDED.name());
+        if (!overQuota) {
+            throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
+        }
+        return null;
     }
 
     private boolean isFull() {

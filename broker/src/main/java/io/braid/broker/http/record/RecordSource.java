@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
@@ -34,6 +35,7 @@ public final class RecordSource {
     private static final int FETCH_VERSION = 13;
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
+    private static final int MAX_QUOTA_WAIT_MS = 5_000;
     private static final int MAX_BYTES_FOR_TIMES = 2 << 20;
 
     private final Client client;
@@ -112,11 +114,45 @@ public final class RecordSource {
     }
 
     /**
-     * Reads batches that hold the positions or lie behind them.
+     * Reads batches that hold the positions or lie behind them. While the client's quota allows no records, a read without a wait
+     * retries for {@link #MAX_QUOTA_WAIT_MS} and then fails with THROTTLING_QUOTA_EXCEEDED.
      *
      * @param maxWaitMs how long to wait for the first of them
      */
     CompletableFuture<List<Fetched>> fetch(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
+        return maxWaitMs > 0 ? fetchOnce(positions, maxBytes, maxWaitMs) : fetchWithinQuota(positions, maxBytes, 0);
+    }
+
+    private CompletableFuture<List<Fetched>> fetchWithinQuota(
+            Map<Integer, Long> positions, int maxBytes, int waitedMs) {
+        return fetchOnce(positions, maxBytes, 0).thenCompose(fetched -> {
+            int pauseMs = isWithheld(fetched, positions) ? takePauseMs() : 0;
+            if (pauseMs == 0) {
+                return CompletableFuture.completedFuture(fetched);
+            }
+            if (waitedMs + pauseMs > MAX_QUOTA_WAIT_MS) {
+                throw Refusal.of(
+                                Errors.THROTTLING_QUOTA_EXCEEDED,
+                                "you have exceeded your consumer_byte_rate quota; retry later")
+                        .with("retry-after", "1");
+            }
+            return CompletableFuture.runAsync(
+                            () -> {}, CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS))
+                    .thenCompose(waited -> fetchWithinQuota(positions, maxBytes, waitedMs + pauseMs));
+        });
+    }
+
+    /** Returns whether the response has neither records nor errors, although a partition has records to read. */
+    private static boolean isWithheld(List<Fetched> fetched, Map<Integer, Long> positions) {
+        return fetched.stream()
+                        .allMatch(one -> one.error() == Errors.NONE
+                                && !one.batches().hasRemaining()
+                                && one.large().isEmpty())
+                && fetched.stream()
+                        .anyMatch(one -> positions.getOrDefault(one.partition(), Long.MAX_VALUE) < one.end());
+    }
+
+    private CompletableFuture<List<Fetched>> fetchOnce(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
         FetchTopic asked = new FetchTopic().setTopicId(topic.id());
         int share = Math.max(MIN_PARTITION_BYTES, maxBytes / positions.size());
         positions.forEach((partition, offset) -> asked.partitions()
@@ -142,7 +178,7 @@ public final class RecordSource {
 
     /** The times of the records at some offsets, or of the first behind them; those that are not found at once are left out. */
     public CompletableFuture<Map<Integer, Long>> timesAt(Map<Integer, Long> positions) {
-        return fetch(positions, MAX_BYTES_FOR_TIMES, 0).thenApply(all -> {
+        return fetchOnce(positions, MAX_BYTES_FOR_TIMES, 0).thenApply(all -> {
             Map<Integer, Long> times = new TreeMap<>();
             for (Fetched fetched : all) {
                 RecordScan.forEach(

@@ -1,0 +1,51 @@
+package io.braid.broker.quota;
+
+import io.braid.protocol.Principal;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Bounds the requests that wait for a quota. They occupy the memory that all requests share, so throttled clients could otherwise
+ * stall every other client. Thread-safe.
+ */
+public final class HeldBytes {
+    /** Share of the memory for requests that waiting requests may occupy. */
+    public static final int PERCENT = 50;
+    /** Share of the memory for requests that the waiting requests of one authenticated user may occupy. */
+    public static final int USER_PERCENT = 25;
+
+    private final long maxBytes;
+    private final long maxUserBytes;
+    private final Map<Principal, Long> byUser = new HashMap<>();
+    private volatile long bytes;
+
+    /** @param requestBytes the memory for all requests of clients */
+    HeldBytes(long requestBytes) {
+        this.maxBytes = requestBytes / 100 * PERCENT;
+        this.maxUserBytes = requestBytes / 100 * USER_PERCENT;
+    }
+
+    /** Returns the bound for a user. */
+    long limit(Principal user) {
+        return user.equals(Principal.ANONYMOUS) ? maxBytes : maxUserBytes;
+    }
+
+    /** Counts a request in, unless that exceeds a bound. */
+    synchronized boolean tryAdd(Principal user, long size) {
+        if (bytes + size > maxBytes || byUser.getOrDefault(user, 0L) + size > limit(user)) {
+            return false;
+        }
+        byUser.merge(user, size, Long::sum);
+        bytes += size;
+        return true;
+    }
+
+    synchronized void remove(Principal user, long size) {
+        byUser.computeIfPresent(user, (same, held) -> held == size ? null : held - size);
+        bytes -= size;
+    }
+
+    boolean isEmpty() {
+        return bytes == 0;
+    }
+}
