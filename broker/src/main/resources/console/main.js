@@ -67,7 +67,7 @@ const Frame = component(() => {
     button({ type: 'button', class: 'skip', onClick: () => content.current.focus() }, 'To the content'),
     header(
       { class: 'head' },
-      a({ class: 'brand', href: link([]) }, img({ src: '/icon.svg', alt: '', width: 22, height: 22 }), 'Braid'),
+      a({ class: 'brand', href: link([]) }, img({ src: 'icon.svg', alt: '', width: 22, height: 22 }), 'Braid'),
       nav(
         { 'aria-label': 'Sections' },
         SECTIONS.map(([title, parts]) => a({ href: link(parts), 'aria-current': address.parts[0] === parts[0] ? 'page' : undefined }, title)),

@@ -40,8 +40,8 @@ export function reached(answers) {
   }
 }
 
-/** `url(['topics', 'a/b'], { limit: 5 })` is `/v1/topics/a%2Fb?limit=5`. */
-export const url = (parts, query = {}) => `/v1/${parts.map(encodeURIComponent).join('/')}${search(query)}`;
+/** `url(['topics', 'a/b'], { limit: 5 })` is `v1/topics/a%2Fb?limit=5`, relative to the page, which may be below a proxy's path prefix. */
+export const url = (parts, query = {}) => `v1/${parts.map(encodeURIComponent).join('/')}${search(query)}`;
 
 export async function call(method, path, { body, signal, headers = {} } = {}) {
   const end = AbortSignal.timeout(PATIENCE_MS);

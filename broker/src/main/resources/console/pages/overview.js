@@ -86,7 +86,7 @@ const Beginning = () =>
   });
 
 const firstRecord = () =>
-  `curl ${location.origin}/v1/topics/greetings/records -H 'Content-Type: application/json' -d '{"value": "hello"}'`;
+  `curl ${new URL('v1/topics/greetings/records', location.href)} -H 'Content-Type: application/json' -d '{"value": "hello"}'`;
 
 export const Overview = component(() => [
   h1({ tabIndex: -1 }, 'Overview'),

@@ -8,6 +8,7 @@ import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SslKeys;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Description;
 import io.braid.broker.http.api.HttpApi;
@@ -46,7 +47,17 @@ final class HttpInterface {
             Gateway gateway) {
         Cluster cluster = new Cluster(config.node().nodeId(), metadata, handlers.refusals(), handlers.names());
         return new HttpApi(
-                new Router(routes(cluster, history)), gateway, threads(), names(config), login(config, handlers));
+                new Router(routes(cluster, history)),
+                gateway,
+                threads(),
+                names(config),
+                login(config, handlers),
+                memoryBytes());
+    }
+
+    private static long memoryBytes() {
+        long share = Runtime.getRuntime().maxMemory() / 100 * 10;
+        return Math.max(HttpLimits.MIN_MEMORY_BYTES, share);
     }
 
     static List<Route> routes(Cluster cluster, TrafficHistory history) {

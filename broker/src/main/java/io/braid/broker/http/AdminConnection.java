@@ -2,178 +2,199 @@ package io.braid.broker.http;
 
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.HandshakeTurn;
-import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.TlsTurns;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import java.io.ByteArrayInputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the requests of one connection answered, one after the other. A request is handed on only once it has come whole, and all of it has a
- * time: to come, to be answered and to be read. On the event loop of its connection.
+ * Serves the requests of one connection, one at a time. The service receives a request when its headers have arrived, and the connection reads no further
+ * until the service requests the body or responds. Receiving, responding and sending each have a timeout. Owned by the event loop of its connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures of a channel close it
-final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
-    static final int MAX_LINE_BYTES = 8 << 10;
-    static final int MAX_HEADER_BYTES = 16 << 10;
-    static final int MAX_BODY_BYTES = 16 << 10;
-    /** Of what is written through the interface. */
-    static final int MAX_WRITTEN_BYTES = 8 << 20;
-
-    /** For an answer of the interface to be made and read: it has limits of its own, which are shorter. */
-    private static final Duration INTERFACE_PATIENCE = Duration.ofSeconds(90);
+final class AdminConnection extends ChannelInboundHandlerAdapter {
+    /** For a response below {@code /v1} to be built and sent; the routes have a shorter timeout of their own. */
+    private static final Duration INTERFACE_TIMEOUT = Duration.ofSeconds(90);
 
     private static final HttpDecoderConfig DECODING = new HttpDecoderConfig()
-            .setMaxInitialLineLength(MAX_LINE_BYTES)
-            .setMaxHeaderSize(MAX_HEADER_BYTES)
-            .setMaxChunkSize(MAX_BODY_BYTES)
+            .setMaxInitialLineLength(HttpLimits.MAX_LINE_BYTES)
+            .setMaxHeaderSize(HttpLimits.MAX_HEADER_BYTES)
+            .setHeadersFactory(CountedHeaders.FACTORY)
+            .setTrailersFactory(CountedHeaders.FACTORY)
             .setStrictLineParsing(false); // what is typed into nc ends its lines in a bare LF
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class); // whose repeated lines are counted
 
+    private final SocketChannel channel;
     private final HttpService service;
     private final ListenerSecurity security;
-    private final Duration patience;
-    private final BodyLimit bodies;
-    private Future<?> end;
+    private final OpenConnections connections;
+    private final Duration timeout;
+    private final ReadGate gate = new ReadGate();
+    /** The rest of the slice that the decoder was working on when the gate closed. */
+    private final ArrayDeque<HttpObject> decoded = new ArrayDeque<>();
+
+    private Future<?> deadline;
+    private Current current; // null between requests
+    /** Set when the connection accepts no further request; all input is then discarded. */
     private boolean closing;
-    private boolean forInterface;
 
     private AdminConnection(
             SocketChannel channel,
             HttpService service,
             ListenerSecurity security,
-            InFlightBytes bodies,
-            Duration patience) {
+            OpenConnections connections,
+            Duration timeout) {
+        this.channel = channel;
         this.service = service;
         this.security = security;
-        this.patience = patience;
-        this.bodies = new BodyLimit(this::largestBody, bodies, (status, what) -> refuse(channel, status, what));
+        this.connections = connections;
+        this.timeout = timeout;
     }
 
     /**
      * Serves a new connection.
      *
      * @param handshakes among which that of the connection takes its turn, if there is TLS
-     * @param bodies room for what is sent to all connections
-     * @param patience for the next request to come, be answered and be read
+     * @param timeout for the headers of the next request to arrive, and again for its body
      */
     static void serve(
             SocketChannel channel,
             HttpService service,
             ListenerSecurity security,
             TlsTurns handshakes,
-            InFlightBytes bodies,
-            Duration patience) {
-        AdminConnection connection = new AdminConnection(channel, service, security, bodies, patience);
+            OpenConnections connections,
+            Duration timeout) {
+        AdminConnection connection = new AdminConnection(channel, service, security, connections, timeout);
         ChannelPipeline pipeline = channel.pipeline();
         BiConsumer<ChannelHandlerContext, String> refusal =
-                (context, what) -> connection.refuse(context.channel(), HttpResponseStatus.BAD_REQUEST, what);
+                (context, what) -> connection.reject(HttpResponseStatus.BAD_REQUEST, what);
         security.tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), handshakes, refusal)));
-        pipeline.addLast(new ForeignRequest(refusal));
-        pipeline.addLast(new HttpServerCodec(DECODING));
-        pipeline.addLast(new FlowControlHandler()); // holds back requests that were sent ahead
-        pipeline.addLast(connection.bodies);
-        pipeline.addLast(new HttpObjectAggregator(MAX_WRITTEN_BYTES));
-        pipeline.addLast(connection);
-    }
-
-    private int largestBody(HttpRequest request) {
-        forInterface = AdminServer.isInterface(request.uri());
-        return forInterface ? MAX_WRITTEN_BYTES : MAX_BODY_BYTES;
+        pipeline.addLast(new ForeignRequest(refusal), connection.gate, new HttpServerCodec(DECODING), connection);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        limit(context.channel(), patience);
+        closeAfter(timeout);
+        connections.add(channel);
     }
 
     /** The time until its handshake has its turn is not the client's. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event == HandshakeTurn.AWAITED) {
-            end.cancel(false);
+            deadline.cancel(false);
         } else if (event == HandshakeTurn.CAME) {
-            limit(context.channel(), patience);
+            closeAfter(timeout);
         }
         super.userEventTriggered(context, event);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        end.cancel(false);
-        bodies.letGo();
+        deadline.cancel(false);
+        discardInput();
     }
 
-    /** The connection ends unless something is done in time. */
-    private void limit(Channel channel, Duration time) {
-        if (end != null) {
-            end.cancel(false);
+    private void closeAfter(Duration time) {
+        if (deadline != null) {
+            deadline.cancel(false);
         }
-        end = channel.eventLoop().schedule(() -> channel.close(), time.toMillis(), TimeUnit.MILLISECONDS);
+        if (deadline == null || channel.isActive()) {
+            deadline = channel.eventLoop().schedule(() -> channel.close(), time.toMillis(), TimeUnit.MILLISECONDS);
+        }
     }
+
+    // ---- reading
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) throws SSLException {
-        Channel channel = context.channel();
-        if (closing) {
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (closing || !(message instanceof HttpObject object)) {
+            ReferenceCountUtil.release(message);
             return;
         }
-        if (request.decoderResult().isFailure()) {
-            refuse(channel, request.decoderResult().cause());
-            return;
-        }
-        if (request.protocolVersion().majorVersion() != 1) {
-            refuse(channel, HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "a request in another version than HTTP/1");
-            return;
-        }
-        if (AdminServer.isInterface(request.uri())) {
-            limit(channel, INTERFACE_PATIENCE);
-        }
-        channel.config().setAutoRead(false);
-        boolean keepAlive = HttpUtil.isKeepAlive(request);
-        closing = !keepAlive;
-        Request asked = new Request(
-                request.method().name(),
-                request.uri(),
-                request.headers(),
-                ByteBufUtil.getBytes(request.content()),
-                peer((SocketChannel) channel));
-        boolean chunked = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
-        service.handle(new Exchange(asked, (answer, sent) -> answer.events()
-                .ifPresentOrElse(
-                        source -> {
-                            channel.eventLoop().execute(() -> stream(channel, answer, chunked, source));
-                            sent.run();
-                        },
-                        () -> send(channel, answer, keepAlive, sent))));
+        decoded.add(object);
+        advance();
     }
 
-    private Request.Peer peer(SocketChannel channel) throws SSLException {
+    /** Consumes decoded input as far as the current request allows, then opens or closes the gate. */
+    private void advance() {
+        while (wantsInput() && !decoded.isEmpty()) {
+            HttpObject next = decoded.remove();
+            try {
+                consume(next);
+            } catch (SSLException | RuntimeException | StackOverflowError e) {
+                fail(e);
+            } finally {
+                ReferenceCountUtil.release(next);
+            }
+        }
+        if (wantsInput()) {
+            gate.resume();
+        } else {
+            gate.pause();
+        }
+    }
+
+    private boolean wantsInput() {
+        return current == null || current.sent || current.body != null;
+    }
+
+    private void consume(HttpObject next) throws SSLException {
+        if (next.decoderResult().isFailure()) {
+            reject(next.decoderResult().cause());
+        } else if (next instanceof HttpRequest head) {
+            start(head);
+        } else if (next instanceof HttpContent content) {
+            current.onContent(content);
+        }
+    }
+
+    private void start(HttpRequest head) throws SSLException {
+        current = new Current(head, new Request(head.method().name(), head.uri(), head.headers(), peer()));
+        if (head.protocolVersion().majorVersion() != 1) {
+            reject(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "a request in another version than HTTP/1");
+        } else if (current.acceptsBody(HttpUtil.getContentLength(head, 0L))) {
+            if (current.forInterface) {
+                closeAfter(INTERFACE_TIMEOUT);
+            }
+            service.handle(current);
+        }
+    }
+
+    private Request.Peer peer() throws SSLException {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return new Request.Peer(
                 channel.remoteAddress(),
@@ -184,63 +205,241 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                 channel.eventLoop());
     }
 
-    private void refuse(Channel channel, Throwable cause) {
-        if (cause instanceof TooLongHttpLineException) {
-            refuse(
-                    channel,
-                    HttpResponseStatus.REQUEST_URI_TOO_LONG,
-                    "a request line of more than " + MAX_LINE_BYTES + " bytes");
-        } else if (cause instanceof TooLongHttpHeaderException) {
-            refuse(
-                    channel,
-                    HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                    "headers of more than " + MAX_HEADER_BYTES + " bytes");
-        } else {
-            refuse(channel, HttpResponseStatus.BAD_REQUEST, "no HTTP request");
+    private void discardInput() {
+        closing = true;
+        while (!decoded.isEmpty()) {
+            ReferenceCountUtil.release(decoded.remove());
+        }
+        if (current != null) {
+            current.abortBody();
         }
     }
 
-    private void refuse(Channel channel, HttpResponseStatus status, String what) {
+    // ---- rejecting
+
+    private void reject(Throwable cause) {
+        if (cause instanceof TooLongHttpLineException) {
+            reject(
+                    HttpResponseStatus.REQUEST_URI_TOO_LONG,
+                    "a request line of more than " + HttpLimits.MAX_LINE_BYTES + " bytes");
+        } else if (cause instanceof TooLongHttpHeaderException) {
+            reject(
+                    HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
+                    "headers of more than " + HttpLimits.MAX_HEADER_BYTES + " bytes or " + HttpLimits.MAX_HEADER_FIELDS
+                            + " fields");
+        } else {
+            reject(HttpResponseStatus.BAD_REQUEST, "no HTTP request");
+        }
+    }
+
+    private void fail(Throwable cause) {
+        LOG.error("event=http_request_failed", cause);
+        reject(HttpResponseStatus.INTERNAL_SERVER_ERROR, "an internal error; see the log of the node");
+    }
+
+    /** Responds with an error, unless the request already has a response, and ends the connection. */
+    private void reject(HttpResponseStatus status, String what) {
         if (closing) {
             return;
         }
-        closing = true;
         LOG.info("connection closed reason=\"{}\" listener=admin remote={}", what, channel.remoteAddress());
-        send(channel, forInterface ? Answer.error(status, "REFUSED", what) : Answer.of(status, what), false, () -> {});
+        boolean responded = current != null && current.responded;
+        Answer answer = current != null && current.forInterface
+                ? Answer.error(status, "REFUSED", what)
+                : Answer.of(status, what);
+        if (current != null) {
+            current.responded = true;
+        }
+        discardInput();
+        current = null;
+        closeAfter(timeout);
+        connections.onIdle(channel);
+        channel.writeAndFlush(responded ? Unpooled.EMPTY_BUFFER : answer.toHttp(false))
+                .addListener(sent -> finishOutput());
     }
 
-    /** The connection has no other use from now on; that the client has gone shows only while it is read. */
-    private void stream(Channel channel, Answer answer, boolean chunked, Consumer<EventStream> source) {
-        closing = true;
-        end.cancel(false);
-        bodies.letGo();
-        channel.write(answer.beginning(chunked));
-        channel.config().setAutoRead(true);
-        source.accept(new EventStream(channel));
-    }
-
-    /** By any thread. */
-    private void send(Channel channel, Answer answer, boolean keepAlive, Runnable done) {
-        channel.writeAndFlush(answer.toHttp(keepAlive)).addListener(sent -> {
-            done.run();
-            bodies.letGo();
-            if (!sent.isSuccess()) {
-                channel.close();
-                return;
-            }
-            if (keepAlive) {
-                limit(channel, patience);
-            } else {
-                // A socket that is closed with bytes unread resets the connection, and the answer may be lost with it.
-                ((SocketChannel) channel).shutdownOutput();
-            }
-            channel.config().setAutoRead(true);
-        });
+    /** Closing a socket with unread input would reset the connection, and the client could lose the response. */
+    private void finishOutput() {
+        channel.shutdownOutput();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("event=admin_connection_failed", cause);
         context.close();
+    }
+
+    /** The request in flight. It ends when its response is sent and its body is read or discarded. */
+    private final class Current implements Exchange {
+        private final HttpRequest head;
+        private final Request request;
+        private final boolean forInterface;
+        private RequestBody body; // not null while the service waits for it
+        private long receivedBytes;
+        private boolean awaitsContinue;
+        private boolean admitted;
+        private boolean received;
+        private boolean responded;
+        private boolean sent;
+
+        Current(HttpRequest head, Request request) {
+            this.head = head;
+            this.request = request;
+            this.forInterface = AdminServer.isInterface(request.path());
+            this.awaitsContinue = HttpUtil.is100ContinueExpected(head);
+        }
+
+        @Override
+        public Request request() {
+            return request;
+        }
+
+        @Override
+        public void admit() {
+            onLoop(() -> {
+                if (!responded) {
+                    admitted = true;
+                    connections.protect(channel);
+                }
+            });
+        }
+
+        @Override
+        public CompletableFuture<ByteArrayInputStream> body(IntConsumer reserve) {
+            CompletableFuture<ByteArrayInputStream> result = new CompletableFuture<>();
+            onLoop(() -> {
+                RequestBody wanted = new RequestBody(reserve, result);
+                if (responded || closing) {
+                    wanted.abort();
+                } else if (wanted.allocate(HttpUtil.getContentLength(head, 0))) {
+                    body = wanted;
+                    closeAfter(timeout);
+                    if (awaitsContinue) {
+                        awaitsContinue = false;
+                        channel.writeAndFlush(
+                                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+                    }
+                }
+            });
+            return result;
+        }
+
+        /** Rejects the request if its body has more bytes than its path allows. */
+        boolean acceptsBody(long bytes) {
+            int limit = forInterface ? HttpLimits.MAX_BODY_BYTES : HttpLimits.MAX_IGNORED_BODY_BYTES;
+            if (bytes > limit) {
+                reject(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "a body of more than " + limit + " bytes");
+            }
+            return bytes <= limit;
+        }
+
+        void onContent(HttpContent content) {
+            receivedBytes += content.content().readableBytes();
+            if (!acceptsBody(receivedBytes)) {
+                return;
+            }
+            if (body != null && !body.append(content.content())) {
+                body = null;
+            }
+            received = content instanceof LastHttpContent;
+            if (received && body != null) {
+                closeAfter(INTERFACE_TIMEOUT);
+                body.complete();
+                body = null;
+            }
+            if (received && sent) {
+                current = null;
+            }
+        }
+
+        void abortBody() {
+            if (body != null) {
+                body.abort();
+                body = null;
+            }
+        }
+
+        @Override
+        public void answer(Answer answer, Runnable done) {
+            onLoop(() -> {
+                if (responded || !channel.isActive()) {
+                    done.run();
+                    return;
+                }
+                abortBody();
+                answer.events().ifPresentOrElse(source -> stream(answer, source, done), () -> send(answer, done));
+            });
+        }
+
+        @Override
+        public void onClose(Runnable action) {
+            channel.closeFuture().addListener(closed -> action.run());
+        }
+
+        private void send(Answer answer, Runnable done) {
+            // After a final response, a client that waited for 100 Continue may or may not send its body.
+            boolean keepAlive = HttpUtil.isKeepAlive(head) && !awaitsContinue;
+            FullHttpResponse response;
+            try {
+                response = answer.toHttp(keepAlive);
+            } catch (IllegalArgumentException e) { // a header value that HTTP cannot carry
+                done.run();
+                fail(e);
+                return;
+            }
+            responded = true;
+            ChannelFuture write = channel.writeAndFlush(response);
+            if (!admitted && !write.isDone()) {
+                connections.onPublicResponse(channel, answer.bodyBytes());
+            }
+            write.addListener(written -> {
+                done.run();
+                if (!written.isSuccess()) {
+                    channel.close();
+                    return;
+                }
+                onLoop(() -> onSent(keepAlive)); // a separate task, or pipelined requests would nest
+            });
+        }
+
+        private void onSent(boolean keepAlive) {
+            sent = true;
+            closeAfter(timeout);
+            connections.onIdle(channel);
+            if (!keepAlive) {
+                discardInput();
+                finishOutput();
+            }
+            if (received) {
+                current = null;
+            }
+        }
+
+        /** Dedicates the connection to events. It keeps reading, because only a read detects that the client has disconnected. */
+        private void stream(Answer answer, Consumer<EventStream> source, Runnable done) {
+            responded = true;
+            sent = true;
+            discardInput();
+            deadline.cancel(false);
+            done.run();
+            channel.write(answer.beginning(head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
+            source.accept(new EventStream(channel));
+        }
+
+        private void onLoop(Runnable step) {
+            try {
+                channel.eventLoop().execute(() -> {
+                    try {
+                        step.run();
+                        advance();
+                    } catch (RuntimeException | StackOverflowError e) {
+                        LOG.error("event=http_request_failed", e);
+                        channel.close();
+                    }
+                });
+            } catch (RejectedExecutionException e) {
+                LOG.debug("event=admin_connection_failed", e); // the listener is closed, and the connection with it
+            }
+        }
     }
 }

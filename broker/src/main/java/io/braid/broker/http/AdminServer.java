@@ -1,10 +1,10 @@
 package io.braid.broker.http;
 
-import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.TlsTurns;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -21,6 +21,8 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,21 +35,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP listener of a node: {@code /metrics}, {@code /healthz}, {@code /readyz}, the console, and the interface below {@code /v1}, which opens
- * later. It has threads of its own, two of which answer, and a short queue, so that scrapers cost the node nothing. Thread-safe.
+ * later. It has dedicated threads. Concurrent scrapes share one result and one thread, so they delay neither the node nor its probes. Thread-safe.
  */
 public final class AdminServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-    private static final int THREADS = 2;
-    private static final int QUEUE = 64;
 
     /** Longer than the usual 15 s and 20 s between two scrapes, so that they can share a connection. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
 
     private static final long CLOSE_MS = 2000;
     private static final String INTERFACE = "/v1";
-    /** Of requests that are not answered yet. */
-    private static final long MAX_BODIES_BYTES = 32 << 20;
+    /** Limits the input that a connection holds while its request is in flight. */
+    private static final int MAX_READ_BYTES = 16 << 10;
 
     /** Writes the metrics. */
     @FunctionalInterface
@@ -57,20 +57,18 @@ public final class AdminServer implements AutoCloseable {
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("admin-network", true), NioIoHandler.newFactory());
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUE),
-            new DefaultThreadFactory("admin", true));
+    private final ExecutorService threads = pool("admin");
+    private final ExecutorService scrapes = pool("admin-metrics");
+    /** Requests that share the next scrape. Guarded by itself. */
+    private final List<Exchange> scrapers = new ArrayList<>();
+
     private final Scrape metrics;
     private final Supplier<Optional<String>> notReady;
     private final Supplier<Optional<String>> failure;
     private final boolean speaksTls;
     private final ConsoleFiles console = new ConsoleFiles();
     private final TlsTurns handshakes = new TlsTurns();
-    private final InFlightBytes bodies = new InFlightBytes(MAX_BODIES_BYTES);
+    private final OpenConnections connections = new OpenConnections();
     private volatile HttpService api = AdminServer::notOpen;
     private Channel acceptor; // set once, in start
 
@@ -120,11 +118,13 @@ public final class AdminServer implements AutoCloseable {
                 .group(admin.loop)
                 .channel(NioServerSocketChannel.class)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ_BYTES))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         AdminConnection.serve(
-                                channel, admin::handle, security, admin.handshakes, admin.bodies, patience);
+                                channel, admin::handle, security, admin.handshakes, admin.connections, patience);
                     }
                 })
                 .bind(address)
@@ -138,6 +138,16 @@ public final class AdminServer implements AutoCloseable {
         }
         admin.acceptor = bound.channel();
         return admin;
+    }
+
+    private static ExecutorService pool(String name) {
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(HttpLimits.MAX_CONNECTIONS),
+                new DefaultThreadFactory(name, true));
     }
 
     /** Where it listens. */
@@ -175,19 +185,56 @@ public final class AdminServer implements AutoCloseable {
             api.handle(exchange);
             return;
         }
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            exchange.answer(Answer.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD"));
+            return;
+        }
         try {
-            threads.execute(() -> exchange.answer(answer(request)));
+            if (request.path().equals("/metrics")) {
+                awaitScrape(exchange);
+            } else {
+                threads.execute(() -> respond(List.of(exchange), () -> answer(request)));
+            }
         } catch (RejectedExecutionException e) {
             exchange.answer(Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many requests at once"));
         }
     }
 
-    private Answer answer(Request request) {
-        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return Answer.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD");
+    private void awaitScrape(Exchange exchange) {
+        synchronized (scrapers) {
+            if (scrapers.size() >= HttpLimits.MAX_CONNECTIONS) {
+                throw new RejectedExecutionException();
+            }
+            if (scrapers.isEmpty()) {
+                scrapes.execute(() -> respond(takeScrapers(), this::scrape));
+            }
+            scrapers.add(exchange);
         }
+    }
+
+    private List<Exchange> takeScrapers() {
+        synchronized (scrapers) {
+            List<Exchange> waiting = List.copyOf(scrapers);
+            scrapers.clear();
+            return waiting;
+        }
+    }
+
+    private static void respond(List<Exchange> exchanges, Supplier<Answer> source) {
+        Answer answer;
+        try {
+            answer = source.get();
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.error("event=http_request_failed", e);
+            answer = Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "an internal error; see the log of the node");
+        }
+        for (Exchange exchange : exchanges) {
+            exchange.answer(Preconditions.of(exchange.request()).applyToRead(answer));
+        }
+    }
+
+    private Answer answer(Request request) {
         return switch (request.path()) {
-            case "/metrics" -> scrape();
             case "/healthz" ->
                 failure.get()
                         .map(reason -> Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "failed: " + reason))
@@ -216,5 +263,6 @@ public final class AdminServer implements AutoCloseable {
     public void close() {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
         threads.shutdownNow();
+        scrapes.shutdownNow();
     }
 }

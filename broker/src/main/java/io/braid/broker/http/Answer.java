@@ -12,8 +12,8 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /** What is said to a request. Immutable. */
 public final class Answer {
@@ -70,8 +71,9 @@ public final class Answer {
         return new Answer(status, Map.of("content-type", type), body);
     }
 
+    /** Builds a JSON response, or throws {@link RecordTooLargeException} if it exceeds {@link HttpLimits#MAX_RESPONSE_BYTES}. */
     public static Answer json(HttpResponseStatus status, JsonBody body) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 10);
+        ResponseBuffer bytes = new ResponseBuffer();
         write(body, bytes);
         bytes.write('\n'); // for whoever reads it in a terminal
         return of(status, JSON, bytes.toByteArray())
@@ -96,7 +98,7 @@ public final class Answer {
     }
 
     /** Writes a JSON value on one line. */
-    public static void write(JsonBody body, ByteArrayOutputStream to) {
+    public static void write(JsonBody body, OutputStream to) {
         try (JsonGenerator out = JSONS.createGenerator(to)) {
             body.writeTo(out);
         } catch (IOException e) {
@@ -136,6 +138,11 @@ public final class Answer {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(header, value);
         return new Answer(status, more, body, events);
+    }
+
+    /** @param name in lower case */
+    Optional<String> header(String name) {
+        return Optional.ofNullable(headers.get(name));
     }
 
     public int bodyBytes() {

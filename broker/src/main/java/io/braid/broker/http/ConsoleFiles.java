@@ -1,21 +1,24 @@
 package io.braid.broker.http;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The files of the console, which lie on the class path. They are read once, by the thread that asks first. Thread-safe. */
 final class ConsoleFiles {
     private static final String FOLDER = "/console";
-    private static final Pattern PLAIN_PATH = Pattern.compile("(/[A-Za-z0-9_-][A-Za-z0-9._-]*)+");
+    private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9_-][A-Za-z0-9._/-]{0,199}");
+    private static final Pattern INLINE_SCRIPT = Pattern.compile("<script>([^<]*)</script>");
 
     /** Also what may be served at all: folders, for example, have no type. */
     private static final Map<String, String> TYPES = Map.ofEntries(
@@ -31,11 +34,11 @@ final class ConsoleFiles {
             Map.entry("ico", "image/x-icon"),
             Map.entry("woff2", "font/woff2"));
 
-    /** Nothing from elsewhere, nothing inline, and no other site around it. */
+    /** Nothing from elsewhere, no other site around it, and nothing inline except the script whose hash replaces the placeholder. */
     private static final String POLICY = String.join(
             "; ",
             "default-src 'none'",
-            "script-src 'self'",
+            "script-src 'self'%s",
             "style-src 'self'",
             "img-src 'self' data:",
             "font-src 'self'",
@@ -45,41 +48,30 @@ final class ConsoleFiles {
             "form-action 'none'",
             "frame-ancestors 'none'");
 
-    private record Stored(String tag, Answer answer) {}
-
-    private final Map<String, Stored> files = new ConcurrentHashMap<>();
+    private final Map<String, Answer> files = new ConcurrentHashMap<>();
 
     Answer answer(Request request) {
         String path = request.path().equals("/") ? "/index.html" : request.path();
-        Optional<Stored> file = find(path);
-        if (file.isEmpty()) {
-            return request.path().equals("/")
-                    ? Answer.of(HttpResponseStatus.OK, "/metrics\n/healthz\n/readyz\n/v1")
-                    : Answer.of(HttpResponseStatus.NOT_FOUND, "there is /metrics, /healthz, /readyz and /v1");
-        }
-        boolean known = request.header(HttpHeaderNames.IF_NONE_MATCH)
-                .filter(tags -> tags.contains(file.get().tag()))
-                .isPresent();
-        return known
-                ? Answer.empty(HttpResponseStatus.NOT_MODIFIED)
-                        .with("etag", file.get().tag())
-                : file.get().answer();
+        return find(path)
+                .orElseGet(() -> request.path().equals("/")
+                        ? Answer.of(HttpResponseStatus.OK, "/metrics\n/healthz\n/readyz\n/v1")
+                        : Answer.of(HttpResponseStatus.NOT_FOUND, "there is /metrics, /healthz, /readyz and /v1"));
     }
 
-    private Optional<Stored> find(String path) {
-        Stored known = files.get(path);
+    private Optional<Answer> find(String path) {
+        Answer known = files.get(path);
         if (known != null) {
             return Optional.of(known);
         }
         String type = TYPES.get(path.substring(path.lastIndexOf('.') + 1));
-        if (type == null || !PLAIN_PATH.matcher(path).matches()) {
+        if (type == null || !PLAIN_PATH.matcher(path).matches() || path.contains("/.") || path.contains("//")) {
             return Optional.empty();
         }
         try (InputStream file = ConsoleFiles.class.getResourceAsStream(FOLDER + path)) {
             if (file == null) {
                 return Optional.empty();
             }
-            Stored read = stored(type, file.readAllBytes());
+            Answer read = stored(type, file.readAllBytes());
             files.put(path, read);
             return Optional.of(read);
         } catch (IOException e) {
@@ -87,21 +79,30 @@ final class ConsoleFiles {
         }
     }
 
-    private static Stored stored(String type, byte[] bytes) {
-        String tag = '"' + hash(bytes) + '"';
-        Answer answer = Answer.of(HttpResponseStatus.OK, type, bytes)
-                .with("etag", tag)
+    private static Answer stored(String type, byte[] bytes) {
+        return Answer.of(HttpResponseStatus.OK, type, bytes)
+                .with("etag", '"' + HexFormat.of().formatHex(hash(bytes), 0, 8) + '"')
                 .with("cache-control", "no-cache")
-                .with("content-security-policy", POLICY)
+                .with(
+                        "content-security-policy",
+                        POLICY.replace("%s", type.startsWith("text/html") ? scriptHash(bytes) : ""))
                 .with("x-content-type-options", "nosniff")
                 .with("referrer-policy", "no-referrer");
-        return new Stored(tag, answer);
     }
 
-    private static String hash(byte[] bytes) {
+    /** Returns the source expression that allows the inline script of a page, or "" if the page has none. */
+    private static String scriptHash(byte[] page) {
+        Matcher script = INLINE_SCRIPT.matcher(new String(page, StandardCharsets.UTF_8));
+        return script.find()
+                ? " 'sha256-"
+                        + Base64.getEncoder()
+                                .encodeToString(hash(script.group(1).getBytes(StandardCharsets.UTF_8))) + "'"
+                : "";
+    }
+
+    private static byte[] hash(byte[] bytes) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-            return HexFormat.of().formatHex(hash, 0, 8);
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e); // every JVM has it
         }

@@ -1,31 +1,35 @@
 package io.braid.broker.http;
 
-import java.util.function.BiConsumer;
+import java.io.ByteArrayInputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 
-/** A request and the way to answer it: once, by any thread. */
-public final class Exchange {
-    private final Request request;
-    private final BiConsumer<Answer, Runnable> client;
+/** A request whose headers have arrived, and the means to read its body and to respond. Thread-safe. */
+public interface Exchange {
+    Request request();
 
-    Exchange(Request request, BiConsumer<Answer, Runnable> client) {
-        this.request = request;
-        this.client = client;
-    }
-
-    public Request request() {
-        return request;
-    }
-
-    public void answer(Answer answer) {
-        answer(answer, () -> {});
-    }
+    /** Marks the request as authenticated and within its user's limits, so that its connection is not closed to make room for others. */
+    void admit();
 
     /**
-     * The same for who wants to know when that is done.
+     * Reads the body; call it at most once. The node buffers nothing before this call, and discards a body that nobody requests.
      *
-     * @param sent runs when the client has got the answer, or is gone; at once for events
+     * @param reserve receives the size of each allocation in advance; an exception that it throws fails the future
+     * @return completes on the event loop
      */
-    public void answer(Answer answer, Runnable sent) {
-        client.accept(answer, sent);
+    CompletableFuture<ByteArrayInputStream> body(IntConsumer reserve);
+
+    /**
+     * Sends the response. Only the first response to a request is sent.
+     *
+     * @param sent runs when the response is written or the client has disconnected; for events, when the stream starts
+     */
+    void answer(Answer answer, Runnable sent);
+
+    /** Runs an action when the connection has closed. For event streams, which are the last use of their connection. */
+    void onClose(Runnable action);
+
+    default void answer(Answer answer) {
+        answer(answer, () -> {});
     }
 }

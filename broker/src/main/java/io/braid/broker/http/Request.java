@@ -3,18 +3,19 @@ package io.braid.broker.http;
 import io.braid.protocol.Principal;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** What a client asks. Immutable. */
 public final class Request {
+    /** A second leading slash would turn a path into the name of another host. */
+    private static final Pattern PREFIX = Pattern.compile("/(?!/)[A-Za-z0-9._~%/-]{1,255}");
+
     private final String method;
     private final String path;
     private final String query;
     private final HttpHeaders headers;
-    private final byte[] body;
     private final Peer peer;
 
     /**
@@ -26,14 +27,16 @@ public final class Request {
      */
     public record Peer(InetSocketAddress address, boolean encrypted, Principal shown, EventLoop loop) {}
 
-    Request(String method, String target, HttpHeaders headers, byte[] body, Peer peer) {
+    Request(String method, String target, HttpHeaders headers, Peer peer) {
         String local = withoutHost(target);
+        if (local.startsWith("//")) { // from a proxy that replaces the prefix /braid with /
+            local = local.substring(1);
+        }
         int end = local.indexOf('?');
         this.method = method;
         this.path = end < 0 ? local : local.substring(0, end);
         this.query = end < 0 ? "" : local.substring(end + 1);
         this.headers = headers;
-        this.body = body;
         this.peer = peer;
     }
 
@@ -63,12 +66,17 @@ public final class Request {
         return Optional.ofNullable(headers.get(name));
     }
 
-    public int bodyBytes() {
-        return body.length;
+    /** Returns the values of all fields with a name as one comma-separated list. */
+    Optional<String> list(CharSequence name) {
+        return header(name).map(first -> String.join(",", headers.getAll(name)));
     }
 
-    public InputStream body() {
-        return new ByteArrayInputStream(body);
+    /** Returns the path prefix that a reverse proxy removed and reported in {@code X-Forwarded-Prefix}, or "". It has no trailing slash. */
+    public String prefix() {
+        return header("x-forwarded-prefix")
+                .filter(prefix -> PREFIX.matcher(prefix).matches())
+                .map(prefix -> prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix)
+                .orElse("");
     }
 
     public Peer peer() {

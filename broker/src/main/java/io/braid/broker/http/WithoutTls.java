@@ -24,7 +24,7 @@ final class WithoutTls {
         String host = request.header(HttpHeaderNames.HOST)
                 .filter(name -> HOST.matcher(name).matches())
                 .orElse("");
-        String where = host.isEmpty() ? "https" : "https://" + host + request.path();
+        String where = host.isEmpty() ? "https" : "https://" + host + request.prefix() + request.path();
         if (AdminServer.isInterface(request.path())) {
             return Optional.of(
                     Answer.error(HttpResponseStatus.FORBIDDEN, "TLS_REQUIRED", "this port speaks TLS: use " + where));

@@ -172,9 +172,9 @@ class AdminServerTest {
     }
 
     static Stream<Arguments> requestsThatAreRefused() {
-        String longLine = "GET /" + "x".repeat(AdminConnection.MAX_LINE_BYTES) + " HTTP/1.1\r\n\r\n";
-        String longHeader = "GET /healthz HTTP/1.1\r\nX: " + "x".repeat(AdminConnection.MAX_HEADER_BYTES) + "\r\n\r\n";
-        int length = AdminConnection.MAX_BODY_BYTES + 1;
+        String longLine = "GET /" + "x".repeat(HttpLimits.MAX_LINE_BYTES) + " HTTP/1.1\r\n\r\n";
+        String longHeader = "GET /healthz HTTP/1.1\r\nX: " + "x".repeat(HttpLimits.MAX_HEADER_BYTES) + "\r\n\r\n";
+        int length = HttpLimits.MAX_IGNORED_BODY_BYTES + 1;
         String longBody = "POST /healthz HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length);
         return Stream.of(
                 Arguments.of(longLine, "414", "request line of more than"),
@@ -225,7 +225,7 @@ class AdminServerTest {
                 Socket answered = send(server, "GET /healthz HTTP/1.1\r\n\r\n")) {
             assertThat(allFrom(silent)).isEmpty();
             assertThat(allFrom(inItsHead)).isEmpty();
-            assertThat(allFrom(inItsBody)).isEmpty();
+            assertThat(allFrom(inItsBody)).startsWith("HTTP/1.1 405 ");
             assertThat(allFrom(answered)).startsWith("HTTP/1.1 200 ").endsWith("ok\n");
         }
     }

@@ -23,7 +23,6 @@ public final class Requests {
                 method,
                 target,
                 given,
-                new byte[0],
                 new Request.Peer(new InetSocketAddress(from, 1), encrypted, Principal.ANONYMOUS, null));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.braid.broker.http.api.Route;
 import io.braid.broker.node.HttpCalls.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -214,8 +216,129 @@ class HttpInterfaceTest {
         assertThat(http.post(path, "{'value': 'plain'}", "if-match", "\"2\"").status())
                 .isEqualTo(200);
         assertThat(http.post(path, "{'value': 'bad'}", "if-match", "\"3@x\"").status())
-                .isEqualTo(400);
+                .isEqualTo(412);
         assertThat(texts(http.get(path).json().get("records"), "value")).containsExactly("new", "tagged", "plain");
+    }
+
+    /** Each row has its own topic, which is missing or ends at offset 2. ID stands for the topic id. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true  | POST   | /records | if-match      | *                | 200
+                    true  | POST   | /records | if-match      | "1", "x,y", "2"  | 200
+                    true  | POST   | /records | if-match      | "1", "3"         | 412
+                    true  | POST   | /records | if-match      | "a,2,b"          | 412
+                    true  | POST   | /records | if-match      | W/"2"            | 412
+                    true  | POST   | /records | if-none-match | *                | 412
+                    true  | POST   | /records | if-none-match | W/"2@ID"         | 412
+                    true  | POST   | /records | if-none-match | "0", "1"         | 200
+                    false | POST   | /records | if-match      | *                | 412
+                    false | POST   | /records | if-match      | "5"              | 412
+                    false | POST   | /records | if-match      | "5", "0"         | 200
+                    false | POST   | /records | if-none-match | *                | 200
+                    true  | GET    | /records | if-none-match | W/"2@ID"         | 304
+                    true  | GET    | /records | if-none-match | "1@ID"           | 200
+                    true  | GET    | /records | if-match      | "1@ID"           | 412
+                    true  | HEAD   | /records | if-match      | "2@ID"           | 200
+                    true  | GET    | ''       | if-none-match | *                | 304
+                    false | GET    | ''       | if-match      | *                | 404
+                    true  | PATCH  | ''       | if-match      | "other"          | 412
+                    true  | PATCH  | ''       | if-match      | "ID"             | 204
+                    true  | DELETE | ''       | if-match      | "1@ID"           | 412
+                    true  | DELETE | ''       | if-match      | W/"ID"           | 412
+                    true  | DELETE | ''       | if-none-match | *                | 412
+                    true  | DELETE | ''       | if-match      | "2@ID"           | 204
+                    true  | DELETE | ''       | if-match      | *                | 204
+                    false | DELETE | ''       | if-match      | *                | 404
+                    """)
+    void preconditionsApplyToEveryMethod(
+            boolean exists, String method, String suffix, String header, String tags, int status) throws Exception {
+        String topic = "/v1/topics/conditional." + UUID.randomUUID();
+        if (exists) {
+            http.post(topic + "/records", "{'records': [{'value': 1}, {'value': 2}]}");
+        }
+        String id = http.get(topic).json().path("id").asText();
+        String before = http.get(topic + "/partitions").text();
+        String body = method.equals("POST") ? "{'value': 3}" : method.equals("PATCH") ? "{'partitions': 2}" : "";
+
+        Reply reply = http.send(method, topic + suffix, body, header, tags.replace("ID", id));
+
+        assertThat(reply.status()).as(reply.text()).isEqualTo(status);
+        boolean changes = status < 300 && !method.equals("GET") && !method.equals("HEAD");
+        assertThat(http.get(topic + "/partitions").text().equals(before)).isEqualTo(!changes);
+    }
+
+    @Test
+    void preconditionsApplyToGroupsCreationAndFiles() throws Exception {
+        String topic = "{'name': 'guarded'}";
+        assertThat(http.post("/v1/topics", topic, "if-match", "\"1\"").status()).isEqualTo(412);
+        assertThat(http.post("/v1/topics", topic, "if-none-match", "*", "x-forwarded-prefix", "/braid/")
+                        .header("location"))
+                .isEqualTo("/braid/v1/topics/guarded");
+        assertThat(http.post("/v1/topics", topic, "if-none-match", "*").status())
+                .isEqualTo(412);
+
+        String group = "/v1/groups/guards";
+        String reset = "{'topic': 'guarded', 'to': 'earliest'}";
+        assertThat(http.post(group + "/offsets", reset, "if-match", "*").status())
+                .isEqualTo(412);
+        assertThat(http.post(group + "/offsets", reset, "if-none-match", "*").status())
+                .isEqualTo(200);
+        assertThat(http.post(group + "/offsets", reset, "if-none-match", "*").status())
+                .isEqualTo(412);
+        assertThat(http.send("DELETE", group, "", "if-match", "\"1\"").status()).isEqualTo(412);
+        assertThat(http.send("DELETE", group, "", "if-match", "*").status()).isEqualTo(204);
+        assertThat(http.send("DELETE", group, "", "if-match", "*").status()).isEqualTo(404);
+
+        String etag = http.get("/main.js").header("etag");
+        assertThat(http.get("/main.js", "if-none-match", "\"x\", W/" + etag).status())
+                .isEqualTo(304);
+        assertThat(http.get("/main.js", "if-match", "\"x\"").status()).isEqualTo(412);
+    }
+
+    @Test
+    void longPathsAndExtremeParametersGetAResponse() throws Exception {
+        String path = "/v1/topics/extreme/records";
+        http.post(path, "{'value': 1}");
+        String positions = "0:0,".repeat(1900) + "0:0";
+        assertThat(http.get("/a".repeat(3900) + ".js").status()).isEqualTo(404);
+        assertThat(http.get(path + "?from=" + positions).json().get("records")).hasSize(1);
+        assertThat(http.get(path + "?from=" + positions + ",").status()).isEqualTo(400);
+        assertThat(firstEventId(path, "last-event-id", positions + "," + positions))
+                .startsWith("0:0@");
+        assertThat(http.get(path + "?from=time:1969-12-31T23:59:59.999Z").json().get("records"))
+                .hasSize(1);
+
+        for (Route route : List.of(
+                Route.get(
+                        path,
+                        null,
+                        "partition",
+                        "from",
+                        "key",
+                        "value",
+                        "header",
+                        "as",
+                        "limit",
+                        "maxBytes",
+                        "maxValue"),
+                Route.get("/v1/topics", null, "prefix", "after", "limit", "internal", "separator"),
+                Route.get("/v1/topics/extreme/partitions", null, "after", "withRecords"),
+                Route.get("/v1/groups", null, "prefix", "after"),
+                Route.get("/v1/shards", null, "after"),
+                Route.get("/v1/history", null, "minutes"),
+                Route.get("/v1/configuration", null, "broker"))) {
+            for (String parameter : route.parameters()) {
+                for (String value : List.of("9".repeat(7000), "0,".repeat(3500) + "0", "999999999", "-1", "%00")) {
+                    Reply reply = http.get(route.template() + "?" + parameter + "=" + value);
+                    assertThat(reply.status())
+                            .as(route.template() + "?" + parameter + ": " + reply.text())
+                            .isLessThan(500);
+                }
+            }
+        }
     }
 
     @Test
@@ -413,6 +536,21 @@ class HttpInterfaceTest {
         assertThat(http.get("/v1/topics", "origin", "http://" + node.adminAddress())
                         .status())
                 .isEqualTo(200);
+        String proxy = "https://localhost:8443";
+        assertThat(http.get("/v1/topics", "origin", proxy).status()).isEqualTo(403);
+        assertThat(http.get("/v1/topics", "origin", proxy, "sec-fetch-site", "same-site")
+                        .status())
+                .isEqualTo(403);
+        assertThat(http.get("/v1/topics", "origin", proxy, "sec-fetch-site", "same-origin")
+                        .status())
+                .isEqualTo(200);
+        assertThat(http.get("/v1/topics", "origin", proxy, "x-forwarded-host", "localhost:8443")
+                        .status())
+                .isEqualTo(200);
+        assertThat(http.get("/v1/topics", "origin", "http://evil.example", "x-forwarded-host", "evil.example")
+                        .status())
+                .as("an unknown name that points to the proxy")
+                .isEqualTo(403);
         assertThat(http.post("/v1/topics/a/records", "{'value': 1}", "content-type", "text/plain")
                         .status())
                 .isEqualTo(415);

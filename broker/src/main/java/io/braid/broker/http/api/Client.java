@@ -109,7 +109,7 @@ public final class Client implements AutoCloseable {
                 } else {
                     gateway.handle(context);
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | StackOverflowError e) {
                 pending.answer.completeExceptionally(e);
             }
         });

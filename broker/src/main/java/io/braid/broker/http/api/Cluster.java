@@ -50,6 +50,13 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
         }
     }
 
+    /** Rejects a caller who may not do an operation on a topic. */
+    public void authorize(Call call, AclOperation operation, String topic) {
+        if (!authorizer.allowsOnTopic(call.caller(), operation, topic)) {
+            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no " + operation + " permission on topic " + topic);
+        }
+    }
+
     /** Refuses a partition that the topic does not have. */
     public static void checkPartition(long partition, TopicImage topic) {
         if (partition < 0 || partition >= topic.partitionCount()) {

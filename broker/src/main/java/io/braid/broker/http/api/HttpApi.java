@@ -4,11 +4,14 @@ import io.braid.broker.gateway.Gateway;
 import io.braid.broker.http.Answer;
 import io.braid.broker.http.EventStream;
 import io.braid.broker.http.Exchange;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.HttpService;
+import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
+import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.broker.security.Identity;
-import io.braid.protocol.network.InFlightBytes;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayInputStream;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +21,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -27,16 +29,10 @@ import org.slf4j.LoggerFactory;
 
 /** Answers what is below {@code /v1}. Thread-safe. */
 public final class HttpApi implements HttpService, AutoCloseable {
-    /** Requests that are worked on at a time; further ones are sent away. */
-    static final int MAX_REQUESTS = 64;
-
-    /** Readers who follow records. */
-    static final int MAX_STREAMS = 100;
-
     private static final int MAX_SECONDS = 45;
-    private static final int LARGE_BYTES = 64 << 10;
-    /** Of large answers that clients have yet to take. */
-    private static final long MAX_UNSENT_BYTES = 32 << 20;
+
+    /** A request or stream that needs no more memory than this is bounded by its slot alone. */
+    private static final int SMALL_BYTES = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
 
@@ -45,8 +41,10 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final ExecutorService threads;
     private final SiteCheck sites;
     private final HttpLogin login;
-    private final AtomicInteger requests = new AtomicInteger();
-    private final InFlightBytes unsent = new InFlightBytes(MAX_UNSENT_BYTES);
+    private final SharedCapacity requestSlots =
+            new SharedCapacity("HTTP requests in flight", HttpLimits.MAX_REQUESTS, 0);
+    private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
+    private final SharedCapacity memory;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
     /**
@@ -54,13 +52,22 @@ public final class HttpApi implements HttpService, AutoCloseable {
      *
      * @param threads work on requests; bounded by the number of these, and shut down by {@link #close}
      * @param names hosts under which the node is known
+     * @param memoryBytes for request bodies and unsent responses
      */
-    public HttpApi(Router router, Gateway gateway, ExecutorService threads, Collection<String> names, HttpLogin login) {
+    public HttpApi(
+            Router router,
+            Gateway gateway,
+            ExecutorService threads,
+            Collection<String> names,
+            HttpLogin login,
+            long memoryBytes) {
         this.router = router;
         this.gateway = gateway;
         this.threads = threads;
         this.sites = new SiteCheck(names);
         this.login = login;
+        this.memory = new SharedCapacity(
+                "bytes of HTTP bodies and responses (http.memory.percent)", memoryBytes, SMALL_BYTES);
     }
 
     @Override
@@ -81,83 +88,129 @@ public final class HttpApi implements HttpService, AutoCloseable {
     }
 
     private void serve(Exchange exchange, Identity identity) {
-        if (requests.incrementAndGet() > MAX_REQUESTS) {
-            requests.decrementAndGet();
-            exchange.answer(Refusal.of(Errors.BROKER_NOT_AVAILABLE, "more than " + MAX_REQUESTS + " requests at once")
-                    .answer());
-            return;
-        }
-        Client client = new Client(gateway, threads, exchange.request().peer(), identity.principal());
-        var unused = begin(exchange.request(), client)
-                .orTimeout(MAX_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(HttpApi::answerTo)
-                .thenAccept(answer -> finish(exchange, client, identity, answer));
-    }
-
-    private CompletableFuture<Answer> begin(Request request, Client client) {
+        Lease slot = requestSlots.lease(identity.principal());
         try {
-            return CompletableFuture.completedFuture(request)
-                    .thenComposeAsync(allowed -> route(allowed, client), threads);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(Refusal.of(Errors.BROKER_NOT_AVAILABLE, "the node stops"));
-        }
-    }
-
-    private CompletableFuture<Answer> route(Request request, Client client) {
-        Router.Match match = router.find(request.method(), request.path());
-        Query query = Query.parse(request.query(), match.route().parameters());
-        return match.route().handler().handle(new Call(request, match.path(), query, client));
-    }
-
-    private void finish(Exchange exchange, Client client, Identity identity, Answer answer) {
-        if (answer.events().isPresent()) {
-            exchange.answer(follow(client, identity, answer.events().get()), requests::decrementAndGet);
+            slot.add(1);
+        } catch (Refusal e) {
+            exchange.answer(e.answer());
             return;
         }
-        client.close();
-        int pauseMs = client.takePauseMs();
-        if (pauseMs == 0) {
-            send(exchange, answer);
-        } else { // Kafka's clients wait by themselves; others are made to
-            var unused = exchange.request()
-                    .peer()
-                    .loop()
-                    .schedule(() -> send(exchange, answer), pauseMs, TimeUnit.MILLISECONDS);
-        }
+        exchange.admit();
+        new Admitted(exchange, identity, slot).start();
     }
 
-    /** The request counts, and a large answer too, until the client has taken it. */
-    private void send(Exchange exchange, Answer answer) {
-        int bytes = answer.bodyBytes() > LARGE_BYTES ? answer.bodyBytes() : 0;
-        if (bytes > 0 && !unsent.tryHold(bytes)) {
-            exchange.answer(
-                    Refusal.of(Errors.BROKER_NOT_AVAILABLE, "too many large answers at once")
-                            .answer(),
-                    requests::decrementAndGet);
-            return;
-        }
-        exchange.answer(answer, () -> {
-            requests.decrementAndGet();
-            unsent.letGo(bytes);
-        });
-    }
+    /** A request that holds a slot, until its response is sent or its stream starts. Used by one thread at a time. */
+    private final class Admitted {
+        private final Exchange exchange;
+        private final Request request;
+        private final Identity identity;
+        private final Lease slot;
+        private final Lease bytes;
+        private final Client client;
 
-    /** Events have their client for as long as they go on. */
-    private Answer follow(Client client, Identity identity, Consumer<EventStream> source) {
-        if (streams.size() >= MAX_STREAMS) {
+        Admitted(Exchange exchange, Identity identity, Lease slot) {
+            this.exchange = exchange;
+            this.request = exchange.request();
+            this.identity = identity;
+            this.slot = slot;
+            this.bytes = memory.lease(identity.principal());
+            this.client = new Client(gateway, threads, request.peer(), identity.principal());
+        }
+
+        void start() {
+            var unused = CompletableFuture.completedFuture(null)
+                    .thenComposeAsync(ignored -> route(), threads)
+                    .orTimeout(MAX_SECONDS, TimeUnit.SECONDS)
+                    .thenApply(this::reserve)
+                    .exceptionally(this::failed)
+                    .thenAccept(this::finish);
+        }
+
+        private CompletableFuture<Answer> route() {
+            Router.Match match = router.find(request.method(), request.path());
+            Query query = Query.parse(request.query(), match.route().parameters());
+            return match.route()
+                    .handler()
+                    .handle(new Call(request, match.path(), query, client, bytes, this::readBody));
+        }
+
+        /** Authenticates again afterwards, because a client can delay its body. */
+        private CompletableFuture<ByteArrayInputStream> readBody() {
+            return exchange.body(bytes::add)
+                    .thenApplyAsync(
+                            body -> {
+                                if (!identity.valid().getAsBoolean()) {
+                                    throw Refusal.of(
+                                                    Errors.SASL_AUTHENTICATION_FAILED,
+                                                    "the credentials are no longer valid")
+                                            .with("www-authenticate", "Basic realm=\"Braid\", charset=\"UTF-8\"");
+                                }
+                                return body;
+                            },
+                            threads);
+        }
+
+        /** Counts a response until it is sent. The response to a change is never rejected, because the change has been made. */
+        private Answer reserve(Answer built) {
+            if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+                bytes.force(built.bodyBytes());
+                return built;
+            }
+            Answer answer = Preconditions.of(request).applyToRead(built);
+            bytes.resize(answer.bodyBytes());
+            return answer;
+        }
+
+        private Answer failed(Throwable failure) {
+            Answer answer = answerTo(failure);
+            bytes.force(answer.bodyBytes());
+            return answer;
+        }
+
+        private void finish(Answer answer) {
+            if (answer.events().isPresent()) {
+                follow(answer.events().get());
+                return;
+            }
             client.close();
-            return Refusal.of(Errors.BROKER_NOT_AVAILABLE, "more than " + MAX_STREAMS + " readers follow this node")
-                    .answer();
+            int pauseMs = client.takePauseMs();
+            if (pauseMs == 0) {
+                send(answer);
+            } else { // Kafka's clients wait by themselves; others are made to
+                var unused = request.peer().loop().schedule(() -> send(answer), pauseMs, TimeUnit.MILLISECONDS);
+            }
         }
-        return Answer.events(stream -> {
-            streams.add(stream);
-            stream.sendOnlyWhile(identity.valid());
-            stream.onClose(() -> {
-                streams.remove(stream);
+
+        private void send(Answer answer) {
+            exchange.answer(answer, () -> {
+                slot.close();
+                bytes.close();
+            });
+        }
+
+        /** A stream keeps the client and the memory lease of its request until the connection closes. */
+        private void follow(Consumer<EventStream> source) {
+            Lease streamSlot = streamSlots.lease(identity.principal());
+            try {
+                streamSlot.add(1);
+            } catch (Refusal e) {
+                finish(e.answer());
+                return;
+            }
+            exchange.onClose(() -> {
+                streamSlot.close();
+                bytes.close();
                 client.close();
             });
-            source.accept(stream);
-        });
+            exchange.answer(
+                    Answer.events(stream -> {
+                        streams.add(stream);
+                        stream.sendOnlyWhile(identity.valid());
+                        stream.onClose(() -> streams.remove(stream));
+                        source.accept(stream);
+                    }),
+                    slot::close);
+        }
     }
 
     private static Answer answerTo(Throwable failure) {

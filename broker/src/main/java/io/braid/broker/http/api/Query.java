@@ -89,6 +89,11 @@ public final class Query {
         throw Refusal.invalid(name + "=" + text + " is none of " + String.join(", ", words));
     }
 
+    /** Parses a time to search for. A time before 1970 becomes 0, because ListOffsets gives negative timestamps other meanings. */
+    public static long searchTime(String text) {
+        return Math.max(0, time(text));
+    }
+
     /** Milliseconds since 1970 of a number, or of a time as ISO 8601 has it. */
     public static long time(String text) {
         if (text.matches("[0-9]{1,18}")) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -68,6 +69,11 @@ public final class Refusal extends RuntimeException {
         return of(Errors.INVALID_REQUEST, message);
     }
 
+    /** Reports that {@code If-Match} or {@code If-None-Match} is false. */
+    public static Refusal preconditionFailed(String message) {
+        return new Refusal(HttpResponseStatus.PRECONDITION_FAILED, "PRECONDITION_FAILED", message);
+    }
+
     /** Throws what the code of an answer says, if it is an error. */
     public static void check(short code, String message) {
         Errors error = Errors.forCode(code);
@@ -82,6 +88,11 @@ public final class Refusal extends RuntimeException {
         return this;
     }
 
+    /** Returns a number that {@link #and} added. */
+    public OptionalLong number(String name) {
+        return numbers.containsKey(name) ? OptionalLong.of(numbers.get(name)) : OptionalLong.empty();
+    }
+
     /** Adds a header. */
     public Refusal with(String header, String value) {
         headers.put(header, value);
@@ -91,6 +102,7 @@ public final class Refusal extends RuntimeException {
     /** Whether the same request may succeed a moment later. */
     public boolean mayPass() {
         return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
+                || status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)
                 || status.equals(HttpResponseStatus.GATEWAY_TIMEOUT);
     }
 

@@ -35,8 +35,10 @@ final class SiteCheck {
                     + " and by its addresses; add the name to http.host.names if it is one of its own");
         }
         String origin = request.header(HttpHeaderNames.ORIGIN).orElse("");
-        if (!origin.isEmpty() && !origin.substring(origin.indexOf("://") + 1).equalsIgnoreCase("//" + host)) {
-            throw refusal("the page at " + origin + " may not use " + host);
+        if (!origin.isEmpty() && !isOriginOf(origin, host) && !isProxy(origin, request)) {
+            throw refusal(
+                    "the page at " + origin + " may not use " + host + "; if that is a reverse proxy, add its name"
+                            + " to http.host.names and have it send Host or X-Forwarded-Host with the port");
         }
         if (WITH_BODY.contains(request.method())) {
             String type = request.header(HttpHeaderNames.CONTENT_TYPE).orElse("");
@@ -48,6 +50,22 @@ final class SiteCheck {
                         "Content-Type must be " + JSON + (type.isEmpty() ? "" : ", not " + type));
             }
         }
+    }
+
+    private static boolean isOriginOf(String origin, String host) {
+        return origin.substring(origin.indexOf("://") + 1).equalsIgnoreCase("//" + host);
+    }
+
+    /**
+     * Whether the origin is a reverse proxy that replaced {@code Host}. A page cannot set {@code Sec-Fetch-Site}, and it can send {@code X-Forwarded-Host}
+     * to another origin only after a CORS preflight, which the node never approves. The name of the origin must be known, against DNS rebinding.
+     */
+    private boolean isProxy(String origin, Request request) {
+        boolean sameOrigin = request.header("sec-fetch-site").orElse("").equals("same-origin")
+                || request.header("x-forwarded-host")
+                        .filter(hosts -> isOriginOf(origin, hosts.split(",", 2)[0].trim()))
+                        .isPresent();
+        return sameOrigin && isOurs(nameOf(origin.substring(origin.lastIndexOf('/') + 1)));
     }
 
     private static Refusal refusal(String message) {

@@ -3,6 +3,7 @@ package io.braid.broker.http.group;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.http.Answer;
+import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Query;
@@ -10,12 +11,16 @@ import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.image.TopicImage;
+import io.braid.protocol.page.GroupMembersRequest;
+import io.braid.protocol.page.GroupMembersResponse;
+import io.braid.protocol.page.PageApis;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -26,6 +31,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Groups: to find and see them, to set where they go on, and to delete them. Thread-safe. */
 public final class GroupRoutes {
@@ -66,18 +72,67 @@ public final class GroupRoutes {
     private CompletableFuture<Answer> delete(Call call) {
         checkThereAreGroups(call);
         DeleteGroupsRequestData request = new DeleteGroupsRequestData().setGroupsNames(List.of(call.path("group")));
-        return call.client()
-                .ask(request, DELETE_VERSION, DeleteGroupsResponseData.class)
+        authorize(call, AclOperation.DELETE);
+        CompletableFuture<Void> checked = call.preconditions().isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : exists(call).thenAccept(exists -> {
+                    if (!exists) {
+                        throw Refusal.of(Errors.GROUP_ID_NOT_FOUND);
+                    }
+                    checkPreconditions(call, true);
+                });
+        return checked.thenCompose(passed -> call.client().ask(request, DELETE_VERSION, DeleteGroupsResponseData.class))
                 .thenApply(answer -> {
                     answer.results().forEach(result -> Refusal.check(result.errorCode(), ""));
                     return Answer.empty(HttpResponseStatus.NO_CONTENT);
                 });
     }
 
+    private void authorize(Call call, AclOperation operation) {
+        String group = call.path("group");
+        if (!cluster.authorizer().allows(call.caller(), operation, ResourceType.GROUP, group)) {
+            throw Refusal.of(Errors.GROUP_AUTHORIZATION_FAILED, "no " + operation + " permission on group " + group);
+        }
+    }
+
+    private CompletableFuture<Boolean> exists(Call call) {
+        if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return call.client()
+                .ask(new GroupMembersRequest(call.path("group"), 0), PageApis.VERSION, GroupMembersResponse.class)
+                .thenApply(members -> {
+                    if (members.error() == Errors.GROUP_ID_NOT_FOUND) {
+                        return false;
+                    }
+                    Refusal.check(members.error().code(), "");
+                    return true;
+                });
+    }
+
+    /** A group has no ETag, so only {@code *} can match. */
+    private static void checkPreconditions(Call call, boolean exists) {
+        Preconditions conditions = call.preconditions();
+        if (exists ? !conditions.holdFor(List.of()) : conditions.hasIfMatch()) {
+            throw Refusal.preconditionFailed("the precondition is false: group " + call.path("group")
+                    + (exists ? " exists, and has no ETag" : " does not exist"));
+        }
+    }
+
     // ---- where a group goes on
 
     private CompletableFuture<Answer> reset(Call call) {
-        ObjectNode body = call.body();
+        authorize(call, AclOperation.READ);
+        return call.body()
+                .thenCompose(body -> call.preconditions().isEmpty()
+                        ? reset(call, body)
+                        : exists(call).thenCompose(exists -> {
+                            checkPreconditions(call, exists);
+                            return reset(call, body);
+                        }));
+    }
+
+    private CompletableFuture<Answer> reset(Call call, ObjectNode body) {
         Call.expect(body, "to", "topic", "partition");
         if (!body.path("topic").isTextual() || !body.path("to").isValueNode()) {
             throw Refusal.invalid("topic and to must be given: to is earliest, latest, time:..., or an offset");
@@ -128,7 +183,7 @@ public final class GroupRoutes {
                 return CompletableFuture.completedFuture(ends);
             }
             if (to.startsWith("time:")) {
-                return source.offsets(partitions, Query.time(to.substring("time:".length())))
+                return source.offsets(partitions, Query.searchTime(to.substring("time:".length())))
                         .thenApply(found -> {
                             Map<Integer, Long> offsets = new TreeMap<>(ends);
                             found.forEach((partition, offset) -> {

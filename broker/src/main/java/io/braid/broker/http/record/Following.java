@@ -2,7 +2,9 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.Answer;
 import io.braid.broker.http.EventStream;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.SharedCapacity.Lease;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ final class Following {
     private static final long RETRY_MS = 300;
 
     private final RecordSource source;
+    private final Lease memory;
     private final RecordQuery query;
     private final EventStream stream;
     private final BooleanSupplier outdated;
@@ -45,11 +48,13 @@ final class Following {
 
     private Following(
             RecordSource source,
+            Lease memory,
             RecordQuery query,
             EventStream stream,
             BooleanSupplier outdated,
             Map<Integer, Long> positions) {
         this.source = source;
+        this.memory = memory;
         this.query = query;
         this.stream = stream;
         this.outdated = outdated;
@@ -63,13 +68,17 @@ final class Following {
      * @param authorized whether the client may still read the topic; an ACL can be deleted while a fetch waits for records
      */
     static CompletableFuture<Answer> begin(
-            RecordSource source, RecordQuery query, BooleanSupplier outdated, BooleanSupplier authorized) {
+            RecordSource source,
+            Lease memory,
+            RecordQuery query,
+            BooleanSupplier outdated,
+            BooleanSupplier authorized) {
         return source.offsets(query.partitions(), RecordSource.EARLIEST)
                 .thenCompose(starts -> source.offsets(query.partitions(), RecordSource.LATEST)
                         .thenCompose(ends -> RecordReading.positions(source, query, starts, ends)))
                 .thenApply(from -> Answer.events(stream -> {
                     stream.sendOnlyWhile(authorized);
-                    new Following(source, query, stream, outdated, from).start();
+                    new Following(source, memory, query, stream, outdated, from).start();
                 }));
     }
 
@@ -82,6 +91,7 @@ final class Following {
 
     private void send(ByteArrayOutputStream piece) {
         var unused = stream.send(piece.toByteArray()).thenRun(() -> {
+            memory.resize(0);
             int pauseMs = source.takePauseMs();
             if (pauseMs == 0) {
                 next();
@@ -101,7 +111,7 @@ final class Following {
         }
         CompletableFuture<Void> ready = outOfRange ? withinWhatThereIs() : CompletableFuture.completedFuture(null);
         var unused = ready.thenCompose(done -> source.fetch(positions, FETCH_BYTES, MAX_WAIT_MS))
-                .thenApply(this::take)
+                .thenApply(this::takeWithinBudget)
                 .whenComplete((piece, failure) -> {
                     if (failure == null) {
                         send(piece);
@@ -129,6 +139,19 @@ final class Following {
     }
 
     // ---- events
+
+    /** Counts a piece until it is sent. If the budget is used up, drops the piece, so that its records are fetched again later. */
+    private ByteArrayOutputStream takeWithinBudget(List<Fetched> all) {
+        Map<Integer, Long> before = Map.copyOf(positions);
+        ByteArrayOutputStream piece = take(all);
+        try {
+            memory.resize(Math.min(piece.size(), HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
+        } catch (Refusal e) {
+            positions.putAll(before);
+            throw e;
+        }
+        return piece;
+    }
 
     private ByteArrayOutputStream take(List<Fetched> all) {
         ByteArrayOutputStream piece = new ByteArrayOutputStream();

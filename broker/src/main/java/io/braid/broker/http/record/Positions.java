@@ -3,6 +3,7 @@ package io.braid.broker.http.record;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.api.Refusal;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -13,15 +14,19 @@ import java.util.stream.Collectors;
  * their beginning. Stateless.
  */
 final class Positions {
-    private static final Pattern TEXT = Pattern.compile("([0-9]{1,9}:[0-9]{1,18}(,[0-9]{1,9}:[0-9]{1,18})*)?");
+    /** Matched against each pair, because a repeated group would recurse once per pair. */
+    private static final Pattern PAIR = Pattern.compile("[0-9]{1,9}:[0-9]{1,18}");
     /** The same as JSON has it. */
     private static final Pattern OBJECT = Pattern.compile("\\{[0-9:,\"\\s]*}");
 
     private Positions() {}
 
     static boolean isPositions(String text) {
-        return OBJECT.matcher(text).matches()
-                || (text.contains(":") && TEXT.matcher(text).matches());
+        return OBJECT.matcher(text).matches() || (text.contains(":") && isPairs(text));
+    }
+
+    private static boolean isPairs(String text) {
+        return text.isEmpty() || Arrays.stream(text.split(",", -1)).allMatch(PAIR.asMatchPredicate());
     }
 
     private static String plain(String text) {
@@ -30,7 +35,7 @@ final class Positions {
 
     static Map<Integer, Long> parse(String text) {
         String plain = plain(text);
-        if (!TEXT.matcher(plain).matches()) {
+        if (!isPairs(plain)) {
             throw Refusal.invalid(text + " are no positions such as 0:17,3:5");
         }
         Map<Integer, Long> positions = new TreeMap<>();

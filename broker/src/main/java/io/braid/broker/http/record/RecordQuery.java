@@ -138,7 +138,7 @@ record RecordQuery(
             return Start.at(Place.LATEST, 0);
         }
         if (from.startsWith("time:")) {
-            return Start.at(Place.TIME, Query.time(from.substring("time:".length())));
+            return Start.at(Place.TIME, Query.searchTime(from.substring("time:".length())));
         }
         if (from.matches("last:[0-9]{1,4}")) {
             int records = Integer.parseInt(from.substring("last:".length()));

@@ -1,6 +1,8 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.Answer;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Refusal;
@@ -10,14 +12,13 @@ import io.braid.broker.security.Caller;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -28,14 +29,17 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Records: to read, to see whole, and to write. Thread-safe. */
 public final class RecordRoutes {
     private static final String RECORDS = "/v1/topics/{topic}/records";
-    private static final Pattern END = Pattern.compile("\"?([0-9]{1,18}(?:@[A-Za-z0-9_-]{22})?)\"?");
     private static final int METADATA_VERSION = 12;
     /** Each may take some MiB. */
     private static final int MAX_READINGS = 4;
 
+    /** Larger bodies are parsed one at a time, because a long string temporarily needs several times its size. */
+    private static final int LARGE_BODY_BYTES = 1 << 20;
+
     private final Cluster cluster;
     private final Writers writers = new Writers();
     private final Turns readings = new Turns(MAX_READINGS);
+    private final Turns largeBodies = new Turns(1);
 
     public RecordRoutes(Cluster cluster) {
         this.cluster = cluster;
@@ -62,7 +66,7 @@ public final class RecordRoutes {
                 throw new Refusal(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
             }
             RecordQuery query = RecordQuery.of(call.query(), topic, tag, Optional.empty());
-            return readings.take(() -> RecordReading.read(source, query));
+            return readings.take(call.caller().principal(), () -> RecordReading.read(source, query));
         }
         Optional<String> last =
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
@@ -73,6 +77,7 @@ public final class RecordRoutes {
         }
         return Following.begin(
                 source,
+                call.memory(),
                 RecordQuery.of(call.query(), topic, tag, last),
                 () -> cluster.image()
                         .topic(topic.id())
@@ -102,8 +107,8 @@ public final class RecordRoutes {
         Cluster.checkPartition(partition, topic);
         ValueFormat format = call.query().word("as", ValueFormat.AUTO);
         RecordSource source = new RecordSource(call.client(), topic);
-        return readings.take(
-                () -> source.fetch(Map.of((int) partition, offset), 1, 0).thenApply(fetched -> {
+        return readings.take(call.caller().principal(), () -> source.fetch(Map.of((int) partition, offset), 1, 0)
+                .thenApply(fetched -> {
                     for (Fetched one : fetched) {
                         if (one.error() != Errors.NONE && one.error() != Errors.OFFSET_OUT_OF_RANGE) {
                             throw Refusal.of(one.error());
@@ -143,39 +148,40 @@ public final class RecordRoutes {
     // ---- writing
 
     private CompletableFuture<Answer> write(Call call) {
-        Optional<String> condition = condition(call);
-        OptionalLong onlyAt = condition.stream()
-                .map(TopicTag::strip)
-                .mapToLong(Long::parseLong)
-                .findFirst();
-        List<NewRecord> records = NewRecord.of(call.body(), System.currentTimeMillis());
         String name = call.path("topic");
-        Optional<TopicImage> topic = cluster.topic(call, name);
-        if (topic.isEmpty() && condition.filter(TopicTag::hasTopicId).isPresent()) {
-            throw RecordWriting.preconditionFailed(
-                    "topic " + name + " was deleted; use If-Match: \"0\" to create it again", 0, "\"0\"");
-        }
-        return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
-                .thenCompose(to -> {
-                    TopicTag tag = TopicTag.of(to, cluster.image());
-                    RecordWriting writing = RecordWriting.of(call.client(), writers, to, tag, records, onlyAt);
-                    return condition.filter(tag::isStale).isPresent()
-                            ? writing.reject(recreated(name))
-                            : writing.write();
-                });
+        cluster.authorize(call, AclOperation.WRITE, name);
+        return call.content().get().thenCompose(body -> parse(call, body)).thenCompose(records -> {
+            Preconditions conditions = call.preconditions();
+            Optional<TopicImage> topic = cluster.topic(call, name);
+            if (topic.isEmpty() && !ConditionalWrite.allowsCreation(conditions)) {
+                throw RecordWriting.preconditionFailed(
+                        "topic " + name + " does not exist or was deleted; use If-Match: \"0\" to create it",
+                        0,
+                        "\"0\"");
+            }
+            return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
+                    .thenCompose(to -> {
+                        TopicTag tag = TopicTag.of(to, cluster.image());
+                        return new ConditionalWrite(
+                                        conditions,
+                                        tag,
+                                        end -> RecordWriting.of(call.client(), writers, to, tag, records, end))
+                                .write(topic.isEmpty());
+                    });
+        });
     }
 
-    /** Returns the unquoted value of {@code If-Match}: the required end offset, optionally with a topic id. */
-    private static Optional<String> condition(Call call) {
-        Optional<String> tag = call.request().header(HttpHeaderNames.IF_MATCH);
-        if (tag.isEmpty()) {
-            return Optional.empty();
-        }
-        Matcher end = END.matcher(tag.get().trim());
-        if (!end.matches()) {
-            throw Refusal.invalid("If-Match: " + tag.get() + " is not the end of a partition, such as \"17\"");
-        }
-        return Optional.of(end.group(1));
+    /** Parses a body, whose records then replace it in the memory budget. */
+    private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body) {
+        Supplier<CompletableFuture<List<NewRecord>>> parsing = () -> {
+            List<NewRecord> records = RecordParser.parse(body, System.currentTimeMillis());
+            long bytes = records.stream().mapToLong(NewRecord::heldBytes).sum();
+            call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
+            return CompletableFuture.completedFuture(records);
+        };
+        return body.available() > LARGE_BODY_BYTES
+                ? largeBodies.take(call.caller().principal(), parsing)
+                : parsing.get();
     }
 
     /** The first record makes its topic, where Kafka's producers may do so too. */

@@ -83,7 +83,7 @@ final class RecordWriting {
         }
         if (onlyAt.isPresent() && !writing.isOnePartition()) {
             throw Refusal.invalid(
-                    "If-Match is about the end of one partition: give all records the same partition or key");
+                    "a precondition applies to the end of one partition: give all records the same partition or key");
         }
         return writing;
     }
@@ -203,9 +203,7 @@ final class RecordWriting {
     }
 
     static Refusal preconditionFailed(String message, long end, String etag) {
-        return new Refusal(HttpResponseStatus.PRECONDITION_FAILED, "PRECONDITION_FAILED", message)
-                .and("end", end)
-                .with("etag", etag);
+        return Refusal.preconditionFailed(message).and("end", end).with("etag", etag);
     }
 
     private boolean isOnePartition() {

@@ -68,7 +68,9 @@ record StoredRecord(
         int bytes =
                 200 + key.map(Bytes::size).orElse(0) + value.map(Bytes::size).orElse(0);
         for (Header header : headers) {
-            bytes += 100 + header.value().map(Bytes::size).orElse(0);
+            bytes += 200
+                    + header.name().length()
+                    + header.value().map(Bytes::size).orElse(0);
         }
         return bytes;
     }

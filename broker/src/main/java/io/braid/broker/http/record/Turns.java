@@ -1,12 +1,15 @@
 package io.braid.broker.http.record;
 
+import io.braid.protocol.Principal;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Lets so many tasks be under way at a time, and others wait in order. How many wait is for callers to bound. Thread-safe. */
+/** Limits concurrent tasks. Waiting users take turns, so the tasks of one user delay another user by one task each. Callers bound the queue. Thread-safe. */
 final class Turns {
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(); // guarded by this
+    private final Map<Principal, ArrayDeque<Runnable>> waiting = new LinkedHashMap<>(); // guarded by this
     private int free; // guarded by this
 
     Turns(int atATime) {
@@ -14,7 +17,7 @@ final class Turns {
     }
 
     /** Begins the task when it is its turn, on this thread or on that which has ended another one. */
-    <T> CompletableFuture<T> take(Supplier<CompletableFuture<T>> task) {
+    <T> CompletableFuture<T> take(Principal user, Supplier<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable turn = () -> {
             if (result.isDone()) { // whoever wanted it has given up
@@ -32,7 +35,7 @@ final class Turns {
         };
         synchronized (this) {
             if (free == 0) {
-                waiting.add(turn);
+                waiting.computeIfAbsent(user, key -> new ArrayDeque<>()).add(turn);
                 return result;
             }
             free--;
@@ -44,15 +47,26 @@ final class Turns {
     private static <T> CompletableFuture<T> begun(Supplier<CompletableFuture<T>> task) {
         try {
             return task.get();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Removes the first task of the first user, and moves that user to the end. */
+    private Runnable poll() {
+        Principal user = waiting.keySet().iterator().next();
+        ArrayDeque<Runnable> tasks = waiting.remove(user);
+        Runnable first = tasks.remove();
+        if (!tasks.isEmpty()) {
+            waiting.put(user, tasks);
+        }
+        return first;
     }
 
     private void next() {
         Runnable turn;
         synchronized (this) {
-            turn = waiting.poll();
+            turn = waiting.isEmpty() ? null : poll();
             free += turn == null ? 1 : 0;
         }
         if (turn != null) {

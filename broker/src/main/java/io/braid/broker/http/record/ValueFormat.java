@@ -20,7 +20,11 @@ enum ValueFormat {
     JSON,
     BASE64;
 
-    private static final JsonFactory PARSERS = new JsonFactory();
+    /** Without a shared table of field names, which would retain the names in records. */
+    private static final JsonFactory PARSERS = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
     private static final String BINARY = "base64";
 
     void write(JsonGenerator out, Optional<Bytes> bytes) throws IOException {

@@ -3,15 +3,19 @@ package io.braid.broker.http.topic;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.http.Answer;
+import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.record.RecordSource;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -28,6 +32,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Makes, changes and deletes topics. Thread-safe. */
 final class TopicChanges {
@@ -45,8 +51,19 @@ final class TopicChanges {
         this.cluster = cluster;
     }
 
+    /** The name is in the body, so only a caller who may create no topic at all is rejected before the body is read. */
     CompletableFuture<Answer> create(Call call) {
-        ObjectNode body = call.body();
+        if (!cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.CREATE)
+                && !cluster.authorizer().allowsOnSome(call.caller(), AclOperation.CREATE, ResourceType.TOPIC)) {
+            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no CREATE permission on any topic");
+        }
+        if (call.preconditions().requiredTags().isPresent()) {
+            throw Refusal.preconditionFailed("the list of topics has no ETag that If-Match could match");
+        }
+        return call.body().thenCompose(body -> create(call, body));
+    }
+
+    private static CompletableFuture<Answer> create(Call call, ObjectNode body) {
         Call.expect(body, "name", "partitions", "replicationFactor", "settings", "viewOf");
         if (!body.path("name").isTextual()) {
             throw Refusal.invalid("name must be a text");
@@ -73,6 +90,10 @@ final class TopicChanges {
                 .ask(request, CREATE_VERSION, CreateTopicsResponseData.class)
                 .thenApply(answer -> {
                     CreatableTopicResult made = answer.topics().iterator().next();
+                    if (made.errorCode() == Errors.TOPIC_ALREADY_EXISTS.code()
+                            && call.preconditions().requiresAbsence()) {
+                        throw Refusal.preconditionFailed("topic " + made.name() + " already exists");
+                    }
                     Refusal.check(made.errorCode(), made.errorMessage());
                     return Answer.json(HttpResponseStatus.CREATED, out -> {
                                 out.writeStartObject();
@@ -82,7 +103,7 @@ final class TopicChanges {
                                 out.writeNumberField("replicationFactor", made.replicationFactor());
                                 out.writeEndObject();
                             })
-                            .with("location", "/v1/topics/" + made.name());
+                            .with("location", call.request().prefix() + "/v1/topics/" + made.name());
                 });
     }
 
@@ -113,10 +134,41 @@ final class TopicChanges {
         return settings.properties();
     }
 
-    /** Partitions first: if there cannot be so many, nothing is changed. */
     CompletableFuture<Answer> alter(Call call) {
-        TopicImage topic = cluster.topic(call);
-        ObjectNode body = call.body();
+        String name = cluster.topic(call).name();
+        if (!cluster.authorizer().quietly().allowsOnTopic(call.caller(), AclOperation.ALTER_CONFIGS, name)) {
+            cluster.authorize(call, AclOperation.ALTER, name);
+        }
+        return call.body().thenCompose(body -> {
+            TopicImage topic = cluster.topic(call);
+            return checkPreconditions(call, topic).thenCompose(passed -> alter(call, topic, body));
+        });
+    }
+
+    /** The tags of a topic are its id and, if it has one partition, the ETag of the end of its records. */
+    private static CompletableFuture<Void> checkPreconditions(Call call, TopicImage topic) {
+        Preconditions conditions = call.preconditions();
+        String id = topic.id().toString();
+        boolean needsEnd = topic.partitionCount() == 1
+                && Stream.concat(
+                                conditions.requiredTags().orElse(List.of()).stream(),
+                                conditions.excludedTags().stream())
+                        .anyMatch(tag -> !tag.equals(id));
+        CompletableFuture<List<String>> tags = needsEnd
+                ? new RecordSource(call.client(), topic)
+                        .offsets(List.of(0), RecordSource.LATEST)
+                        .thenApply(ends -> List.of(id, ends.get(0) + "@" + id))
+                : CompletableFuture.completedFuture(List.of(id));
+        return tags.thenAccept(current -> {
+            if (!conditions.holdFor(current)) {
+                throw Refusal.preconditionFailed("the precondition is false for topic " + topic.name()
+                        + ", which matches " + String.join(" and ", current));
+            }
+        });
+    }
+
+    /** Partitions first: if there cannot be so many, nothing is changed. */
+    private static CompletableFuture<Answer> alter(Call call, TopicImage topic, ObjectNode body) {
         Call.expect(body, "partitions", "settings");
         int partitions = count(body, "partitions");
         Iterable<Map.Entry<String, JsonNode>> settings = settings(body);
@@ -164,10 +216,24 @@ final class TopicChanges {
                         answer.responses().forEach(result -> Refusal.check(result.errorCode(), result.errorMessage())));
     }
 
+    /** With a precondition, deletes by id, so that a new topic of the same name is safe. */
     CompletableFuture<Answer> delete(Call call) {
-        DeleteTopicsRequestData request = new DeleteTopicsRequestData()
-                .setTimeoutMs(TIMEOUT_MS)
-                .setTopics(List.of(new DeleteTopicState().setName(call.path("topic"))));
+        String name = call.path("topic");
+        if (call.preconditions().isEmpty()) {
+            return delete(call, new DeleteTopicState().setName(name));
+        }
+        TopicImage topic = cluster.topic(call);
+        if (!cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.DELETE)) {
+            cluster.authorize(call, AclOperation.DELETE, name);
+        }
+        return checkPreconditions(call, topic)
+                .thenCompose(passed ->
+                        delete(call, new DeleteTopicState().setName(null).setTopicId(topic.id())));
+    }
+
+    private static CompletableFuture<Answer> delete(Call call, DeleteTopicState topic) {
+        DeleteTopicsRequestData request =
+                new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(topic));
         return call.client()
                 .ask(request, DELETE_VERSION, DeleteTopicsResponseData.class)
                 .thenApply(answer -> {

@@ -3,11 +3,10 @@ package io.braid.broker.http.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.http.Answer;
-import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.record.StoredRecord.Bytes;
+import io.braid.protocol.Principal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -27,6 +27,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How records are found, ordered and shown. */
 class RecordRulesTest {
@@ -204,16 +205,11 @@ class RecordRulesTest {
 
     @Test
     void writtenJsonKeepsItsNumbersAndNamesWhatIsWrong() {
-        NewRecord record = NewRecord.of(
-                        Call.parse(
-                                new ByteArrayInputStream("{\"value\": {\"price\": 1.50, \"id\": 12345678901234567890}}"
-                                        .getBytes(StandardCharsets.UTF_8))),
-                        5)
+        NewRecord record = parse("{\"value\": {\"price\": 1.50, \"id\": 12345678901234567890}}")
                 .get(0);
         assertThat(StandardCharsets.UTF_8.decode(record.record().value()).toString())
                 .isEqualTo("{\"price\":1.50,\"id\":12345678901234567890}");
         assertThat(record.record().timestamp()).isEqualTo(5);
-        ObjectMapper json = new ObjectMapper();
         Map<String, String> wrong = Map.of(
                 "{\"records\": []}", "records",
                 "{\"records\": [{\"value\": 1}, {\"key\": 1}]}", "records[1].value",
@@ -221,9 +217,82 @@ class RecordRulesTest {
                 "{\"value\": 1, \"partition\": 1.5}", "partition",
                 "{\"value\": {\"base64\": \"*\"}}", "value");
         for (Map.Entry<String, String> one : wrong.entrySet()) {
-            assertThatThrownBy(() -> NewRecord.of(json.readTree(one.getKey()), 0))
+            assertThatThrownBy(() -> parse(one.getKey()))
                     .isInstanceOf(Refusal.class)
                     .hasMessageContaining(one.getValue());
         }
+    }
+
+    private static List<NewRecord> parse(String body) {
+        return RecordParser.parse(new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)), 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    "tëxt"                          | tëxt
+                    17                              | 17
+                    true                            | true
+                    { }                             | {}
+                    [1, [2, {"a": null}], "b"]      | [1,[2,{"a":null}],"b"]
+                    {"base64": "YWI="}              | ab
+                    {"base64": "YWI=", "more": [1]} | {"base64":"YWI=","more":[1]}
+                    {"base64": {"a": 1}}            | {"base64":{"a":1}}
+                    {"a": 1, "base64": "YWI="}      | {"a":1,"base64":"YWI="}
+                    """)
+    void valuesAreCopiedAsCompactJson(String value, String stored) {
+        SimpleRecord record =
+                parse("{\"value\": " + value + ", \"key\": \"k\"}").get(0).record();
+        assertThat(StandardCharsets.UTF_8.decode(record.value()).toString()).isEqualTo(stored);
+        assertThat(StandardCharsets.UTF_8.decode(record.key()).toString()).isEqualTo("k");
+    }
+
+    @Test
+    void longStringKeepsItsSurrogatePairs() {
+        String text = "a" + "🌻".repeat(100_000);
+        SimpleRecord record = parse("{\"value\": \"" + text + "\"}").get(0).record();
+        assertThat(StandardCharsets.UTF_8.decode(record.value()).toString()).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "[]",
+                "{}",
+                "{'value': [1",
+                "{'value': {'base64'",
+                "{'value': 1} 2",
+                "{'value': 1, 'value': 2}",
+                "{'value': 1e99999999999}",
+                "{'value': 1, 'records': []}",
+                "{'records': [{'value': 1}], 'value': 1}",
+                "{'records': [1]}",
+                "{'value': 1, 'partition': 4294967296}",
+                "{'value': 1, 'timestamp': -1}",
+                "{'value': 1, 'timestamp': '1969-12-31T00:00:00Z'}",
+                "{'value': 1, 'headers': [1]}",
+                "{'value': 1, 'headers': [{'value': 1}]}",
+                "{'value': 1, 'headers': 1}"
+            })
+    void invalidBodyIsRejected(String body) {
+        assertThatThrownBy(() -> parse(body.replace('\'', '"'))).isInstanceOf(Refusal.class);
+    }
+
+    @Test
+    void waitingUsersTakeTurns() {
+        Turns turns = new Turns(1);
+        CompletableFuture<Void> running = new CompletableFuture<>();
+        var first = turns.take(new Principal("User", "a"), () -> running);
+        List<String> order = new ArrayList<>();
+        for (String user : List.of("a", "a", "a", "b")) {
+            var unused =
+                    turns.take(new Principal("User", user), () -> CompletableFuture.completedFuture(order.add(user)));
+        }
+        running.complete(null);
+        assertThat(first).isDone();
+        assertThat(order).containsExactly("a", "b", "a", "a");
     }
 }

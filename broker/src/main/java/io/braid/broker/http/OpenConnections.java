@@ -1,0 +1,91 @@
+package io.braid.broker.http;
+
+import io.netty.channel.Channel;
+import io.netty.channel.socket.SocketChannel;
+import java.net.InetAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Limits the connections of the listener and the responses that they hold without authentication. It closes old connections instead of rejecting new ones,
+ * so that clients who only occupy connections cannot lock out probes, scrapers or users. Owned by the listener's only event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail in a way that matters
+final class OpenConnections {
+    /** So many responses may be unsent whatever their size, or a few scrapers of large metrics would evict one another. */
+    private static final int MIN_UNSENT = 4;
+
+    private final Map<Channel, InetAddress> open = new HashMap<>();
+    /** Connections without an admitted request or stream, least recently used first. */
+    private final Map<InetAddress, Set<Channel>> evictable = new HashMap<>();
+    /** Sizes of unsent public responses, oldest first. */
+    private final Map<Channel, Integer> unsent = new LinkedHashMap<>();
+
+    private long unsentBytes;
+
+    /** Adds a connection. At the limit, closes the oldest evictable connection of the address that has the most. */
+    void add(SocketChannel channel) {
+        open.put(channel, channel.remoteAddress().getAddress());
+        onIdle(channel);
+        channel.closeFuture().addListener(closed -> remove(channel));
+        if (open.size() > HttpLimits.MAX_CONNECTIONS) {
+            evict(Collections.max(evictable.values(), Comparator.comparingInt(Set::size))
+                    .iterator()
+                    .next());
+        }
+    }
+
+    /** Exempts a connection from eviction until {@link #onIdle}. */
+    void protect(Channel channel) {
+        evictable.computeIfPresent(open.get(channel), (address, channels) -> {
+            channels.remove(channel);
+            return channels.isEmpty() ? null : channels;
+        });
+    }
+
+    /** Counts a response that required no authentication. Over the limit, closes the connections whose responses have waited longest. */
+    void onPublicResponse(Channel channel, int bytes) {
+        if (!open.containsKey(channel)) {
+            return;
+        }
+        while (unsent.size() >= MIN_UNSENT && unsentBytes + bytes > HttpLimits.MAX_PUBLIC_RESPONSE_BYTES) {
+            evict(unsent.keySet().iterator().next());
+        }
+        unsent.put(channel, bytes);
+        unsentBytes += bytes;
+    }
+
+    /** Records that a connection has no request in flight. */
+    void onIdle(Channel channel) {
+        forget(channel);
+        InetAddress address = open.get(channel);
+        if (address != null) {
+            evictable.computeIfAbsent(address, key -> new LinkedHashSet<>()).add(channel);
+        }
+    }
+
+    /** Closes below the TLS handler, which would keep the unsent bytes while it waits to send its closing alert. */
+    private void evict(Channel channel) {
+        remove(channel);
+        var first = channel.pipeline().firstContext();
+        if (first != null) {
+            first.close();
+        }
+    }
+
+    private void remove(Channel channel) {
+        forget(channel);
+        open.remove(channel);
+    }
+
+    private void forget(Channel channel) {
+        protect(channel);
+        Integer bytes = unsent.remove(channel);
+        unsentBytes -= bytes == null ? 0 : bytes;
+    }
+}

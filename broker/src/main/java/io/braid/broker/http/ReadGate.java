@@ -1,0 +1,74 @@
+package io.braid.broker.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayDeque;
+
+/**
+ * Keeps bytes from the HTTP decoder while a request is in flight. Decoded requests need many times the memory of their bytes, so pipelined requests wait
+ * here, or in the socket, and reach the decoder in small slices. Owned by the event loop of its connection.
+ */
+final class ReadGate extends ChannelDuplexHandler {
+    private static final int SLICE_BYTES = 1 << 10;
+
+    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
+    private ChannelHandlerContext context;
+    private boolean paused;
+    private boolean draining;
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+    }
+
+    void pause() {
+        paused = true;
+        context.channel().config().setAutoRead(false);
+    }
+
+    void resume() {
+        paused = false;
+        drain();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ignored, Object message) {
+        waiting.add((ByteBuf) message);
+        drain();
+    }
+
+    /** Drops the reads that the decoder requests on its own while the gate is closed. */
+    @Override
+    public void read(ChannelHandlerContext ignored) {
+        if (!paused) {
+            context.read();
+        }
+    }
+
+    private void drain() {
+        if (draining) {
+            return;
+        }
+        draining = true;
+        try {
+            while (!paused && !waiting.isEmpty()) {
+                ByteBuf first = waiting.element();
+                context.fireChannelRead(
+                        first.readableBytes() > SLICE_BYTES ? first.readRetainedSlice(SLICE_BYTES) : waiting.remove());
+            }
+        } finally {
+            draining = false;
+        }
+        if (!paused) {
+            context.channel().config().setAutoRead(true);
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ignored) {
+        while (!waiting.isEmpty()) {
+            waiting.remove().release();
+        }
+    }
+}

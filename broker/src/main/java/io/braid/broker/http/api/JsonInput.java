@@ -1,0 +1,108 @@
+package io.braid.broker.http.api;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+
+/** Parses request bodies with bounded memory: records as a stream of tokens, and all other bodies as small trees. Stateless. */
+public final class JsonInput {
+    /** Nesting of arrays and objects in any body. */
+    public static final int MAX_DEPTH = 1000;
+
+    /** Names, values and brackets of a body that is parsed as a tree. */
+    public static final int MAX_TREE_TOKENS = 2000;
+
+    /** The longest string in a tree, which is the longest in Kafka's protocol. */
+    public static final int MAX_TREE_STRING_BYTES = Short.MAX_VALUE;
+
+    private static final JsonFactory STREAMS = factory(StreamReadConstraints.builder());
+
+    private static final JsonMapper TREES = JsonMapper.builder(factory(StreamReadConstraints.builder()
+                    .maxTokenCount(MAX_TREE_TOKENS)
+                    .maxStringLength(MAX_TREE_STRING_BYTES)))
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+
+    /** Reads the object at which the parser stands, up to its closing brace. */
+    @FunctionalInterface
+    public interface ObjectReader<T> {
+        T read(JsonParser parser) throws IOException;
+    }
+
+    private JsonInput() {}
+
+    /** A shared table of field names would retain the names that clients send. */
+    private static JsonFactory factory(StreamReadConstraints.Builder limits) {
+        return JsonFactory.builder()
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .streamReadConstraints(limits.maxNestingDepth(MAX_DEPTH).build())
+                .build();
+    }
+
+    /** Parses a small JSON object, or throws a {@link Refusal}. */
+    static ObjectNode tree(InputStream body) {
+        ObjectNode tree = parse(TREES.getFactory(), body, parser -> TREES.<ObjectNode>readTree(parser));
+        checkStrings(tree);
+        return tree;
+    }
+
+    /** Passes a JSON object of any size to a reader, or throws a {@link Refusal}. */
+    public static <T> T stream(InputStream body, ObjectReader<T> reader) {
+        return parse(STREAMS, body, reader);
+    }
+
+    private static <T> T parse(JsonFactory factory, InputStream body, ObjectReader<T> reader) {
+        try (JsonParser parser = factory.createParser(body)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw Refusal.invalid("the body must be a JSON object");
+            }
+            T result = reader.read(parser);
+            if (parser.nextToken() != null) {
+                throw Refusal.invalid("the body has more JSON after its object");
+            }
+            return result;
+        } catch (StreamConstraintsException e) {
+            throw Refusal.invalid(
+                    "the body exceeds a limit: " + e.getOriginalMessage().replaceAll(", from `[^`]*`", ""));
+        } catch (JacksonException e) {
+            throw Refusal.invalid("the body is no JSON: " + e.getOriginalMessage()
+                    + (e.getLocation() == null
+                            ? ""
+                            : " (line " + e.getLocation().getLineNr() + ", column "
+                                    + e.getLocation().getColumnNr() + ")"));
+        } catch (IOException | NumberFormatException e) {
+            throw Refusal.invalid("the body cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** The parser counts characters, and Kafka's protocol counts bytes. */
+    private static void checkStrings(JsonNode node) {
+        if (node.isTextual()) {
+            checkString(node.textValue());
+        }
+        node.fieldNames().forEachRemaining(JsonInput::checkString);
+        for (JsonNode child : node) {
+            checkStrings(child);
+        }
+    }
+
+    private static void checkString(String text) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_TREE_STRING_BYTES) {
+            throw Refusal.invalid("the body has a string of more than " + MAX_TREE_STRING_BYTES + " bytes");
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.braid.broker.http.api;
+
+import io.braid.broker.http.HttpLimits;
+import io.braid.protocol.Principal;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A capacity that users share: request slots, streams or memory. One user may hold {@link HttpLimits#USER_PERCENT} of it, or more for a single request. The
+ * last quarter is reserved for users who hold little, so that several busy users cannot lock out another. ANONYMOUS stands for all clients of a node without
+ * authentication, and may hold everything. Thread-safe.
+ */
+public final class SharedCapacity {
+    private final String unit;
+    private final long total;
+    private final long exempt;
+    private final Map<Principal, Long> byUser = new HashMap<>(); // guarded by this
+    private long used; // guarded by this
+
+    /**
+     * Creates an unused capacity.
+     *
+     * @param unit follows numbers in error messages
+     * @param exempt a lease up to this size is not counted, and is never rejected
+     */
+    SharedCapacity(String unit, long total, long exempt) {
+        this.unit = unit;
+        this.total = total;
+        this.exempt = exempt;
+    }
+
+    /** Returns an empty lease. */
+    Lease lease(Principal user) {
+        return new Lease(user);
+    }
+
+    /** The part of the capacity that one request or stream holds. */
+    public final class Lease implements AutoCloseable {
+        private final Principal user;
+        private long size;
+        private boolean closed;
+
+        private Lease(Principal user) {
+            this.user = user;
+        }
+
+        /** Grows the lease, or throws a {@link Refusal}. */
+        public void add(long more) {
+            synchronized (SharedCapacity.this) {
+                resize(size + more);
+            }
+        }
+
+        /** Changes the size, or throws a {@link Refusal}. Shrinking always succeeds. */
+        public void resize(long wanted) {
+            synchronized (SharedCapacity.this) {
+                Optional<Refusal> refusal = check(counted(wanted) - counted(size));
+                if (refusal.isPresent()) {
+                    throw refusal.get();
+                }
+                force(wanted);
+            }
+        }
+
+        /** Changes the size regardless of the limits. Has no effect after {@link #close}. */
+        void force(long wanted) {
+            synchronized (SharedCapacity.this) {
+                if (closed) {
+                    return;
+                }
+                long change = counted(wanted) - counted(size);
+                size = wanted;
+                used += change;
+                if (byUser.merge(user, change, Long::sum) == 0) {
+                    byUser.remove(user);
+                }
+            }
+        }
+
+        private long counted(long amount) {
+            return amount > exempt ? amount : 0;
+        }
+
+        private Optional<Refusal> check(long more) {
+            if (more <= 0) {
+                return Optional.empty();
+            }
+            long held = byUser.getOrDefault(user, 0L);
+            long share = total * HttpLimits.USER_PERCENT / 100;
+            boolean anonymous = user.equals(Principal.ANONYMOUS);
+            if (!anonymous && held + more > share && held > counted(size)) {
+                return Optional.of(new Refusal(
+                                HttpResponseStatus.TOO_MANY_REQUESTS,
+                                Errors.THROTTLING_QUOTA_EXCEEDED.name(),
+                                "a user may have at most " + share + " " + unit + "; retry later")
+                        .with("retry-after", "1"));
+            }
+            long available = anonymous || held + more <= total / 16 ? total : total - total / 4;
+            return used + more <= available
+                    ? Optional.empty()
+                    : Optional.of(Refusal.of(
+                            Errors.BROKER_NOT_AVAILABLE,
+                            "the node is busy: its limit is " + total + " " + unit + "; retry later"));
+        }
+
+        @Override
+        public void close() {
+            synchronized (SharedCapacity.this) {
+                force(0);
+                closed = true;
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.Answer;
+import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.api.Refusal;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Applies HTTP preconditions to a write. A partition checks one end offset atomically, so this class tries an offset that satisfies the preconditions, and
+ * tries again if the partition reports another end that satisfies them too. Immutable.
+ */
+final class ConditionalWrite {
+    private static final int MAX_ATTEMPTS = 20;
+
+    private final Preconditions conditions;
+    private final TopicTag tag;
+    private final Function<OptionalLong, RecordWriting> writing;
+
+    /** @param writing prepares a write at a required end offset, or at any if that is empty */
+    ConditionalWrite(Preconditions conditions, TopicTag tag, Function<OptionalLong, RecordWriting> writing) {
+        this.conditions = conditions;
+        this.tag = tag;
+        this.writing = writing;
+    }
+
+    /** Whether a write may create its topic. A missing topic counts as an empty partition for {@code If-Match: "0"}. */
+    static boolean allowsCreation(Preconditions conditions) {
+        return !conditions.hasIfMatch()
+                || conditions.requiredTags().orElse(List.of()).contains("0");
+    }
+
+    /** @param created whether the topic was missing when the request arrived */
+    CompletableFuture<Answer> write(boolean created) {
+        if (conditions.requiresAbsence()) {
+            RecordWriting first = writing.apply(OptionalLong.of(0));
+            return created ? first.write() : first.reject("If-None-Match: * requires that the topic does not exist");
+        }
+        if (conditions.requiredTags().isEmpty()
+                && (created || conditions.excludedTags().isEmpty())) {
+            return writing.apply(OptionalLong.empty()).write();
+        }
+        OptionalLong end = candidates().filter(this::accepts).findFirst();
+        if (end.isPresent()) {
+            return attempt(end.getAsLong(), MAX_ATTEMPTS);
+        }
+        return writing.apply(OptionalLong.of(0))
+                .reject(
+                        conditions.requiredTags().orElse(List.of()).stream().anyMatch(tag::isStale)
+                                ? "the ETag belongs to a deleted topic of the same name; read the topic from the beginning"
+                                : "no end offset can satisfy the preconditions; use a strong tag such as \"17\" in If-Match");
+    }
+
+    private LongStream candidates() {
+        return conditions
+                .requiredTags()
+                .map(tags -> tags.stream()
+                        .map(TopicTag::strip)
+                        .filter(offset -> offset.matches("[0-9]{1,18}"))
+                        .mapToLong(Long::parseLong))
+                .orElseGet(() ->
+                        LongStream.rangeClosed(0, conditions.excludedTags().size()));
+    }
+
+    private boolean accepts(long end) {
+        return conditions.holdFor(List.of(end + "@" + tag.topicId()));
+    }
+
+    private CompletableFuture<Answer> attempt(long end, int attemptsLeft) {
+        return writing.apply(OptionalLong.of(end)).write().exceptionallyCompose(failure -> {
+            OptionalLong actual = failure.getCause() instanceof Refusal refusal
+                            && refusal.status().equals(HttpResponseStatus.PRECONDITION_FAILED)
+                    ? refusal.number("end")
+                    : OptionalLong.empty();
+            if (actual.isEmpty() || actual.getAsLong() == end || !accepts(actual.getAsLong())) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            if (attemptsLeft == 1) {
+                throw Refusal.of(Errors.BROKER_NOT_AVAILABLE, "the end of the partition keeps changing; retry later");
+            }
+            return attempt(actual.getAsLong(), attemptsLeft - 1);
+        });
+    }
+}

@@ -1,0 +1,234 @@
+package io.braid.broker.http.record;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonParser.NumberType;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.braid.broker.http.api.JsonInput;
+import io.braid.broker.http.api.Query;
+import io.braid.broker.http.api.Refusal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/** Parses the records of a request body. It copies keys and values token by token and builds no tree, so their structure costs no memory. Used by one thread. */
+public final class RecordParser {
+    public static final int MAX_RECORDS = 10_000;
+
+    /** Headers of all records of a request. */
+    public static final int MAX_HEADERS = 100_000;
+
+    private static final JsonFactory GENERATORS = new JsonFactory();
+    private static final String BINARY = "base64";
+    private static final int MAX_TIME_CHARS = 64;
+
+    private final JsonParser parser;
+    private final long nowMs;
+    private int headerCount;
+
+    private RecordParser(JsonParser parser, long nowMs) {
+        this.parser = parser;
+        this.nowMs = nowMs;
+    }
+
+    /** Returns the one record that a body is, or the records in its member {@code records}. Throws a {@link Refusal} for anything else. */
+    static List<NewRecord> parse(InputStream body, long nowMs) {
+        return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs).body());
+    }
+
+    private List<NewRecord> body() throws IOException {
+        if (!"records".equals(parser.nextFieldName())) {
+            return List.of(record(""));
+        }
+        List<NewRecord> records = new ArrayList<>();
+        boolean isList = parser.nextToken() == JsonToken.START_ARRAY;
+        while (isList && parser.nextToken() != JsonToken.END_ARRAY && records.size() <= MAX_RECORDS) {
+            String where = "records[" + records.size() + "]";
+            if (!parser.isExpectedStartObjectToken()) {
+                throw Refusal.invalid(where + " must be an object with a value");
+            }
+            parser.nextToken();
+            records.add(record(where + "."));
+        }
+        if (records.isEmpty() || records.size() > MAX_RECORDS) {
+            throw Refusal.invalid("records must be a list of 1 to " + MAX_RECORDS);
+        }
+        if (parser.nextToken() != JsonToken.END_OBJECT) {
+            throw Refusal.invalid("a body with records cannot also have " + parser.currentName());
+        }
+        return records;
+    }
+
+    /** Starts at the first token after the opening brace. */
+    private NewRecord record(String path) throws IOException {
+        byte[] key = null;
+        byte[] value = null;
+        List<Header> headers = List.of();
+        OptionalInt partition = OptionalInt.empty();
+        long timestampMs = nowMs;
+        Set<String> seen = new HashSet<>();
+        for (; parser.hasToken(JsonToken.FIELD_NAME); parser.nextToken()) {
+            String name = enterField(seen, path);
+            switch (name) {
+                case "key" -> key = bytes(path + name);
+                case "value" -> value = bytes(path + name);
+                case "headers" -> headers = headers(path + name);
+                case "partition" -> partition = partition(path + name);
+                case "timestamp" -> timestampMs = timestamp(path + name);
+                default ->
+                    throw Refusal.invalid("unknown field " + path + name
+                            + "; a record has headers, key, partition, timestamp and value");
+            }
+        }
+        if (!seen.contains("value")) {
+            throw Refusal.invalid(path + "value is missing; null stands for a record that deletes its key");
+        }
+        return new NewRecord(partition, new SimpleRecord(timestampMs, key, value, headers.toArray(Header[]::new)));
+    }
+
+    /** Moves from the name of a field to its value, and returns the name. */
+    private String enterField(Set<String> seen, String path) throws IOException {
+        String name = parser.currentName();
+        if (!seen.add(name)) {
+            throw Refusal.invalid(path + name + " is given twice");
+        }
+        parser.nextToken();
+        return name;
+    }
+
+    private OptionalInt partition(String what) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            return OptionalInt.empty();
+        }
+        if (!parser.isExpectedNumberIntToken()
+                || parser.getNumberType() != NumberType.INT
+                || parser.getIntValue() < 0) {
+            throw Refusal.invalid(what + " must be an integer from 0 to " + Integer.MAX_VALUE);
+        }
+        return OptionalInt.of(parser.getIntValue());
+    }
+
+    private long timestamp(String what) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            return nowMs;
+        }
+        boolean plausible = (parser.hasToken(JsonToken.VALUE_STRING) || parser.isExpectedNumberIntToken())
+                && parser.getTextLength() <= MAX_TIME_CHARS;
+        long timestampMs = plausible ? Query.time(parser.getText()) : -1;
+        if (timestampMs < 0) {
+            throw Refusal.invalid(what + " must be milliseconds since 1970, or a time that is not before 1970");
+        }
+        return timestampMs;
+    }
+
+    /** Accepts a list of objects with a name and a value, or an object of names and values. */
+    private List<Header> headers(String what) throws IOException {
+        List<Header> headers = new ArrayList<>();
+        if (parser.isExpectedStartObjectToken()) {
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                headers.add(header(name, bytes(what)));
+            }
+        } else if (parser.isExpectedStartArrayToken()) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                headers.add(listedHeader(what));
+            }
+        } else if (!parser.hasToken(JsonToken.VALUE_NULL)) {
+            throw Refusal.invalid(what + " must be a list or an object");
+        }
+        return headers;
+    }
+
+    private Header listedHeader(String what) throws IOException {
+        String name = null;
+        byte[] value = null;
+        Set<String> seen = new HashSet<>();
+        boolean valid = parser.isExpectedStartObjectToken();
+        while (valid && parser.nextToken() == JsonToken.FIELD_NAME) {
+            String field = enterField(seen, what + ".");
+            if (field.equals("value")) {
+                value = bytes(what);
+            } else if (field.equals("name") && parser.hasToken(JsonToken.VALUE_STRING)) {
+                name = parser.getText();
+            } else {
+                valid = false;
+            }
+        }
+        if (!valid || name == null) {
+            throw Refusal.invalid(what + " must be objects with a name and a value");
+        }
+        return header(name, value);
+    }
+
+    private Header header(String name, byte[] value) {
+        if (++headerCount > MAX_HEADERS) {
+            throw Refusal.invalid("the records have more than " + MAX_HEADERS + " headers; send fewer in one request");
+        }
+        return new RecordHeader(name, value);
+    }
+
+    /** Returns null for null, a string as UTF-8, {@code {"base64": "..."}} decoded, and any other value as compact JSON. */
+    private byte[] bytes(String what) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            return null;
+        }
+        ByteArrayBuilder bytes = new ByteArrayBuilder(64);
+        if (parser.hasToken(JsonToken.VALUE_STRING)) {
+            return string(bytes);
+        }
+        try (JsonGenerator out = GENERATORS.createGenerator(bytes)) {
+            if (parser.isExpectedStartObjectToken()) {
+                out.writeStartObject();
+                if (BINARY.equals(parser.nextFieldName())) {
+                    out.writeFieldName(BINARY);
+                    if (parser.nextToken() == JsonToken.VALUE_STRING) {
+                        String text = parser.getText();
+                        if (parser.nextToken() == JsonToken.END_OBJECT) {
+                            out.writeNull(); // completes the output, which is not used
+                            return decode(text, what);
+                        }
+                        out.writeString(text);
+                    }
+                }
+            }
+            out.copyCurrentEventExact(parser);
+            while (!out.getOutputContext().inRoot()) {
+                parser.nextToken();
+                out.copyCurrentEventExact(parser);
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Encodes a long string piece by piece, which avoids two temporary copies. */
+    private byte[] string(ByteArrayBuilder bytes) throws IOException {
+        if (parser.getTextLength() < 1 << 16) {
+            return parser.getText().getBytes(StandardCharsets.UTF_8);
+        }
+        try (Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
+            parser.getText(out);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static byte[] decode(String base64, String what) {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.invalid(what + " is not base64: " + e.getMessage());
+        }
+    }
+}
