@@ -13,15 +13,16 @@ COPY deploy/docker/ready /opt/braid/bin/ready
 # The archive of classes, made by a run that does what a node does: it halves the start.
 RUN BRAID_CDS=now /opt/braid/bin/braid version && ls /opt/braid/cds/braid-* && ln -s /opt/braid/bin/braid /usr/local/bin/braid
 
-# For a node alone. BRAID_<KEY> sets any key of docs/configuration.md; BRAID_HEAP and BRAID_JVM_OPTS the JVM.
-ENV BRAID_LOG_DIRS=/var/lib/braid \
-    BRAID_LISTENERS=PLAINTEXT://0.0.0.0:9092 \
-    BRAID_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 \
-    BRAID_CONTROLLER_LISTENER=0.0.0.0:9093 \
-    BRAID_RAFT_LISTENER=0.0.0.0:9094 \
-    BRAID_INTER_BROKER_LISTENER=0.0.0.0:9095 \
-    BRAID_ADVERTISED_INTER_BROKER_LISTENER=localhost:9095 \
-    BRAID_ADMIN_LISTENER=0.0.0.0:9644 \
+# Defaults for a single node. A configuration file, KAFKA_<KEY> and BRAID_<KEY> all override them (docs/configuration.md).
+# BRAID_HEAP and BRAID_JVM_OPTS configure the JVM.
+ENV BRAID_FALLBACK_LOG_DIRS=/var/lib/braid \
+    BRAID_FALLBACK_LISTENERS=PLAINTEXT://0.0.0.0:9092 \
+    BRAID_FALLBACK_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 \
+    BRAID_FALLBACK_CONTROLLER_LISTENER=0.0.0.0:9093 \
+    BRAID_FALLBACK_RAFT_LISTENER=0.0.0.0:9094 \
+    BRAID_FALLBACK_INTER_BROKER_LISTENER=0.0.0.0:9095 \
+    BRAID_FALLBACK_ADVERTISED_INTER_BROKER_LISTENER=localhost:9095 \
+    BRAID_FALLBACK_ADMIN_LISTENER=0.0.0.0:9644 \
     BRAID_HEAP=512m
 
 USER braid

@@ -21,7 +21,8 @@ x-node: &node
 x-environment: &environment
   BRAID_HEAP: ${BRAID_HEAP:-384m}
   BRAID_CONTROLLER_QUORUM_VOTERS: 1@braid-1:9093,2@braid-2:9093,3@braid-3:9093
-  BRAID_LISTENERS: PLAINTEXT://0.0.0.0:9092,HOST://0.0.0.0:9192
+  # A fallback, so that it cannot replace the secured listeners of a mounted file.
+  BRAID_FALLBACK_LISTENERS: PLAINTEXT://0.0.0.0:9092,HOST://0.0.0.0:9192
   BRAID_DEFAULT_REPLICATION_FACTOR: "3"
   BRAID_MIN_INSYNC_REPLICAS: "2"
   BRAID_MIN_BROKERS_FOR_POOL: "3"

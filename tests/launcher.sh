@@ -55,6 +55,11 @@ start() { # a node; its pid in $node
 [ "$(cat "$CALLS" | wc -l)" = 1 ] && [ "$(archives)" = 0 ] || fail "a client's command makes an archive"
 echo "ok: a command starts at once"
 
+KAFKA_OPTS=$'-javaagent:missing.jar\n -Djava.security.auth.login.config=jaas.conf' "$braid" version
+tail -n 1 "$CALLS" | grep -v javaagent | grep -q -e '-Djava.security.auth.login.config=jaas.conf' ||
+  fail "KAFKA_OPTS must pass the JAAS file and nothing else"
+echo "ok: KAFKA_OPTS passes the JAAS file, but no agent"
+
 REHEARSAL=600 start
 [ "$(calls rehearse)" = 0 ] || fail "the archive comes before the node"
 REHEARSAL=600 start

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
 
 /** Runs a node until the process is told to stop. */
 final class NodeProcess {
@@ -64,9 +65,12 @@ final class NodeProcess {
         if (arguments.data() != null && settings.putIfAbsent(NodeKeys.LOG_DIRS.name(), arguments.data()) != null) {
             throw CliException.usage("give --data or --set log.dirs, not both");
         }
-        sources.environment(System.getenv()).settings(settings);
+        sources.environment(System.getenv()).settings(settings).systemProperties(System.getProperties());
         try {
-            return sources.parse();
+            NodeConfig config = sources.parse();
+            sources.warnings().forEach(warning -> LoggerFactory.getLogger(NodeProcess.class)
+                    .warn("{}", warning));
+            return config;
         } catch (ConfigException e) {
             for (ConfigProblem problem : e.problems()) {
                 console.error(problem.message());

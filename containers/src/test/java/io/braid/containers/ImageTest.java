@@ -46,13 +46,13 @@ class ImageTest {
     void everythingThatIsWrongWithTheVariablesIsListed() {
         try (GenericContainer<?> node = image()) {
             node.withEnv("BRAID_NODE_ID", "one")
-                    .withEnv("BRAID_LOG_DIR", "/data")
+                    .withEnv("BRAID_LOG_DIRSS", "/data")
                     .withStartupCheckStrategy(new EndsStrategy().withTimeout(PATIENCE))
                     .start();
 
             assertThat(node.getLogs())
                     .contains("BRAID_NODE_ID=one: must be")
-                    .contains("BRAID_LOG_DIR=/data: is the same key as log.dirs=/var/lib/braid");
+                    .contains("BRAID_LOG_DIRSS=/data: unknown node key; did you mean log.dirs?");
             assertThat(node.getCurrentContainerInfo().getState().getExitCodeLong())
                     .isEqualTo(2);
         }

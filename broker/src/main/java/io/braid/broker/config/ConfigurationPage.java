@@ -15,13 +15,26 @@ final class ConfigurationPage {
             <!-- Generated from the tables in broker/src/main/java/io/braid/broker/config. Do not edit; regenerate with
                  mvn -pl broker -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.docs.update=true -->
 
-            A node reads its keys from a properties file (`bin/braid start --config FILE`), over it from environment variables
-            (`BRAID_LOG_DIRS` sets `log.dirs`: upper case, `_` for each dot), over it from the command line (`--set key=value`;
-            `--data DIR` is short for `--set log.dirs=DIR`). Keys have Kafka's names where they mean the same. Every problem is
-            reported before anything is started; an unknown key is one, and so is a variable `BRAID_...` that names no key and is
-            none of those that `bin/braid` reads itself (they stand at its top). Keys of Kafka's `server.properties` are known: those
-            without effect here are taken, and named in a line of the log when the node starts. There the listener of a controller
-            is one of `listeners`, and a lone controller names itself in `controller.quorum.bootstrap.servers`: both are understood.
+            A node combines these sources. Each overrides the ones above it:
+
+            | source | example |
+            |---|---|
+            | `BRAID_FALLBACK_<KEY>`: the defaults of the container image | `BRAID_FALLBACK_LOG_DIRS=/var/lib/braid` |
+            | the properties file | `bin/braid start --config FILE` |
+            | `KAFKA_<KEY>` or `KAFKA_CFG_<KEY>`, as in [Kafka's images](install.md#replacing-a-kafka-container) | `KAFKA_NUM_PARTITIONS=3` |
+            | `BRAID_<KEY>` | `BRAID_LOG_DIRS=/data` |
+            | the command line | `--set key=value`; `--data DIR` is short for `--set log.dirs=DIR` |
+
+            In a variable's name, the key is in upper case with `_` for a dot, `__` for an underscore and `___` for a hyphen. The log
+            names the file's keys that variables override (`event=file_overridden_by_variables`).
+
+            The node reports every problem before it starts anything. An unknown key is an error, and so is a `BRAID_*` variable that
+            names no key and is not listed at the top of `bin/braid`. A `KAFKA_*` variable that names no key is only logged
+            (`event=variables_unused`).
+
+            Keys have Kafka's names where they mean the same. Keys of Kafka's `server.properties` that have no effect here are accepted
+            and logged at the start. As in Kafka, the controller's listener may be one of `listeners`, and a single controller may name
+            itself in `controller.quorum.bootstrap.servers`.
 
             *When*: `start` is read once; `run time` can also be altered while the node runs, for one broker or, with an empty broker
             name, for all of them. Topic and group settings are altered at any time. A topic's value is the first of: its own

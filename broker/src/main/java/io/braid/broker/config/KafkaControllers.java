@@ -1,5 +1,8 @@
 package io.braid.broker.config;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +15,7 @@ import java.util.stream.Collectors;
  * controller.quorum.bootstrap.servers}. Stateless.
  */
 final class KafkaControllers {
-    private static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
+    static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
 
     private KafkaControllers() {}
 
@@ -28,12 +31,65 @@ final class KafkaControllers {
             if (!listener.isEmpty()) {
                 own.put(NodeKeys.CONTROLLER_LISTENER.name(), listener);
                 host = host(takeOut(own, NodeKeys.ADVERTISED_LISTENERS.name(), names.get(0)));
+                freeRaftPort(own);
             }
         }
-        if (isOnlyController(own, host)) {
+        if (!names.isEmpty()) {
+            advertiseHostName(own);
+        }
+        // Kafka also ignores the bootstrap servers if the voters are given.
+        if (isOnlyController(own, host)
+                || !own.getOrDefault(QuorumKeys.VOTERS.name(), "").isBlank()) {
             own.remove(BOOTSTRAP);
         }
         return own;
+    }
+
+    /**
+     * A voter uses the port after its controller port for Raft, which configurations for Kafka often give to clients. The
+     * only controller needs no Raft port if it is not listed as a voter.
+     */
+    private static void freeRaftPort(Map<String, String> texts) {
+        RawSettings node = new RawSettings(texts);
+        List<QuorumVoter> voters = node.get(QuorumKeys.VOTERS);
+        String id = texts.getOrDefault(
+                NodeKeys.NODE_ID.name(), texts.getOrDefault("broker.id", NodeKeys.NODE_ID.defaultText()));
+        if (voters.size() == 1
+                && !node.has(NodeKeys.RAFT_LISTENER)
+                && id.trim().equals(Integer.toString(voters.get(0).id()))
+                && node.get(NodeKeys.LISTENERS).stream()
+                        .map(Listener::address)
+                        .filter(address -> address.isWildcard()
+                                || List.of("localhost", "127.0.0.1").contains(address.host()))
+                        .anyMatch(address -> address.port() == voters.get(0).raftPort())) {
+            texts.remove(QuorumKeys.VOTERS.name());
+            texts.remove(BOOTSTRAP);
+            texts.put(NodeKeys.RAFT_LISTENER.name(), "127.0.0.1:0");
+        }
+    }
+
+    /** Like Kafka, advertises the machine's canonical name for listeners without a host if nothing is advertised. */
+    private static void advertiseHostName(Map<String, String> texts) {
+        RawSettings node = new RawSettings(texts);
+        if (node.has(NodeKeys.ADVERTISED_LISTENERS)) {
+            return;
+        }
+        List<String> advertised = new ArrayList<>();
+        try {
+            for (Listener listener : node.get(NodeKeys.LISTENERS)) {
+                if (listener.address().host().isEmpty()) {
+                    HostPort address = new HostPort(
+                            InetAddress.getLocalHost().getCanonicalHostName(),
+                            listener.address().port());
+                    advertised.add(new Listener(listener.name(), address).toString());
+                }
+            }
+        } catch (UnknownHostException e) {
+            return; // Validation then asks for advertised.listeners.
+        }
+        if (!advertised.isEmpty()) {
+            texts.put(NodeKeys.ADVERTISED_LISTENERS.name(), String.join(",", advertised));
+        }
     }
 
     /** Removes a listener from a list; returns its address, or "" when it is not there. */

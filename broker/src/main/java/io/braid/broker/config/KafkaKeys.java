@@ -257,10 +257,11 @@ final class KafkaKeys {
 
     static final ConfigKey<String> INTER_BROKER_SECURITY = ConfigKey.key(
             "security.inter.broker.protocol",
-            oneOf("PLAINTEXT"),
+            oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
             "PLAINTEXT",
             "",
-            "Nodes that have the keys of TLS among nodes speak it, whatever is said here.");
+            "Brokers use mutual TLS if cluster.tls.key.file is set, whatever this value is. Any value but PLAINTEXT requires"
+                    + " that key, or an inter.broker.listener on the loopback interface.");
     static final ConfigKey<Boolean> REMOTE_STORAGE = ConfigKey.key(
             "remote.log.storage.system.enable",
             ConfigType.of(Wire.BOOLEAN, "false: there is no remote storage", text -> {

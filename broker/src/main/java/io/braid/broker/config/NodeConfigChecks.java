@@ -132,6 +132,9 @@ final class NodeConfigChecks {
                     NodeKeys.INTER_BROKER_LISTENER,
                     "is on all interfaces: say in advertised.inter.broker.listener where brokers find it");
         }
+        PeerSecurity.unmet(new RawSettings(values.given())).stream()
+                .filter(problem -> problem.key().equals(KafkaKeys.INTER_BROKER_SECURITY.name()))
+                .forEach(problems::add);
     }
 
     private void distinctPorts(List<Listener> clients) {

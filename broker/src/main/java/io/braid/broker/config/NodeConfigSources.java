@@ -3,19 +3,24 @@ package io.braid.broker.config;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * Where the texts of a node's configuration come from: a properties file, over it the environment, over it the
- * command line. Confined to one thread.
+ * Combines the sources of a node's configuration. From lowest to highest precedence: the {@link Fallbacks} of a container
+ * image, the properties file, {@link KafkaVariables}, {@code BRAID_*} variables, and the command line. Call the methods in
+ * that order. Confined to one thread.
  *
- * <p>{@code BRAID_LOG_DIRS} sets {@code log.dirs}: upper case, an underscore for each dot. A variable that names no key is
- * a problem as in a file, unless it is one of those that {@code bin/braid} and its commands read.
+ * <p>{@code BRAID_LOG_DIRS} sets {@code log.dirs}. A {@code BRAID_*} variable that names no key is an error, as in a file,
+ * unless {@code bin/braid} or one of its commands reads it.
  */
 public final class NodeConfigSources {
 
@@ -38,6 +43,14 @@ public final class NodeConfigSources {
     /** Key -> the variable that gave the text it has now. */
     private final Map<String, String> variables = new HashMap<>();
 
+    private final Map<String, String> fallbacks = new HashMap<>();
+    private final Set<String> fileKeys = new TreeSet<>();
+    private final Set<String> unusedVariables = new TreeSet<>();
+    private final Set<String> overriddenFileKeys = new TreeSet<>();
+    private final List<ConfigProblem> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private Optional<String> jaasFile = Optional.empty();
+
     /**
      * Adds the keys of a properties file.
      *
@@ -55,58 +68,169 @@ public final class NodeConfigSources {
         properties
                 .stringPropertyNames()
                 .forEach(key -> given.put(key, properties.getProperty(key).strip()));
-        return settings(given);
+        settings(given);
+        fileKeys.addAll(given.keySet());
+        return this;
     }
 
-    /** Adds the variables that begin with {@code BRAID_}. */
+    /** Adds the variables that start with {@code KAFKA_} or {@code BRAID_}. */
     public NodeConfigSources environment(Map<String, String> environment) {
         Map<String, String> given = new HashMap<>();
         Map<String, String> from = new HashMap<>();
         new TreeMap<>(environment).forEach((name, value) -> {
-            if (name.startsWith(ENVIRONMENT_PREFIX) && !NO_KEYS.contains(name)) {
-                given.put(keyOf(name), value);
-                from.put(keyOf(name), name);
+            if (name.startsWith(Fallbacks.PREFIX)) {
+                fallbacks.put(keyOf(name, Fallbacks.PREFIX), value);
+            } else if (name.startsWith(ENVIRONMENT_PREFIX) && !NO_KEYS.contains(name)) {
+                given.put(keyOf(name, ENVIRONMENT_PREFIX), value);
+                from.put(keyOf(name, ENVIRONMENT_PREFIX), name);
             }
         });
-        settings(given);
-        variables.putAll(from);
+        KafkaVariables kafka = new KafkaVariables(environment, texts);
+        unusedVariables.addAll(kafka.unused());
+        problems.addAll(kafka.problems());
+        List<ConfigKey<?>> ofFile = restrictions();
+        add(kafka.settings(), kafka.variables());
+        List<ConfigKey<?>> withKafka = restrictions();
+        add(given, from);
+        List<ConfigKey<?>> remaining = restrictions();
+        // KAFKA_* variables may be meant for another program, so a conflict with them never resolves to an open node.
+        for (ConfigKey<?> key : List.of(NodeKeys.LISTENERS, AccessKeys.AUTHORIZER, SslKeys.CLIENT_AUTH)) {
+            boolean changedByKafka = ofFile.contains(key) != withKafka.contains(key);
+            boolean repeatedByKafka =
+                    withKafka.contains(key) && kafka.settings().containsKey(key.name());
+            if ((changedByKafka || repeatedByKafka) && !remaining.contains(key)) {
+                String secured = ofFile.contains(key) ? "the configuration file" : "the KAFKA_* variables";
+                problems.add(new ConfigProblem(
+                        key.name(),
+                        texts.getOrDefault(key.name(), key.defaultText()),
+                        "would disable the security that is configured in " + secured
+                                + ": remove one of the two settings"));
+            }
+        }
+        keepDirectoriesWithData();
         return this;
+    }
+
+    private List<ConfigKey<?>> restrictions() {
+        return new RawSettings(texts).restrictions();
+    }
+
+    private void keepDirectoriesWithData() {
+        for (String key : NodeKeys.TABLE.names(NodeKeys.LOG_DIRS.name())) {
+            if (texts.containsKey(key) && !variables.getOrDefault(key, "").startsWith(ENVIRONMENT_PREFIX)) {
+                Fallbacks.directoriesWithData(fallbacks, texts.get(key)).ifPresent(directories -> {
+                    warnings.add("event=log_dirs_kept using=" + directories + " ignored=" + texts.get(key)
+                            + " reason=\"the node's data is there; move it to use the other directories\"");
+                    texts.put(key, directories);
+                });
+            }
+        }
     }
 
     /** Adds keys given on the command line. */
     public NodeConfigSources settings(Map<String, String> settings) {
-        for (String key : settings.keySet()) {
-            // What was said before of the same key, be it under another name, is weaker.
-            texts.keySet().removeAll(NodeKeys.TABLE.names(key));
-            variables.remove(key);
-        }
+        add(settings, Map.of());
+        return this;
+    }
+
+    private void add(Map<String, String> settings, Map<String, String> from) {
+        settings.forEach((key, value) -> {
+            // An earlier value of the same key is replaced, even if it was given under an alias.
+            for (String name : NodeKeys.TABLE.names(key)) {
+                String replaced = texts.remove(name);
+                String variable = variables.remove(name);
+                boolean inFile = fileKeys.remove(name);
+                if (replaced == null || replaced.equals(value)) {
+                    continue;
+                }
+                if (variable != null
+                        && variable.startsWith(KafkaVariables.PREFIX)
+                        && !variables.containsValue(variable)) {
+                    unusedVariables.add(variable);
+                } else if (inFile && from.containsKey(key)) {
+                    overriddenFileKeys.add(name);
+                }
+            }
+        });
         texts.putAll(settings);
+        variables.putAll(from);
+    }
+
+    /** Adds the JAAS file that the system property {@code java.security.auth.login.config} names, if it is set. */
+    public NodeConfigSources systemProperties(Properties properties) {
+        jaasFile =
+                Optional.ofNullable(properties.getProperty(JaasFile.PROPERTY)).filter(name -> !name.isEmpty());
         return this;
     }
 
     /**
-     * The configuration that the texts make.
+     * Returns the configuration.
      *
-     * @throws ConfigException with everything that is wrong; what came from a variable is shown under its name
+     * @throws ConfigException with every problem; a value from a variable is shown under the variable's name
      */
     public NodeConfig parse() throws ConfigException {
+        List<ConfigProblem> found = new ArrayList<>(problems);
+        Map<String, String> all = KafkaControllers.understood(texts);
+        all.putAll(Fallbacks.applicable(fallbacks, all));
         try {
-            return NodeConfig.parse(texts);
+            NodeConfig config = withJaasFile(NodeConfig.parse(all), all);
+            for (ConfigProblem unmet : PeerSecurity.unmet(new RawSettings(all))) {
+                if (variables.getOrDefault(unmet.key(), "").startsWith(KafkaVariables.PREFIX)) {
+                    found.add(unmet);
+                } else {
+                    // Earlier releases accept such a file, so it must keep working.
+                    warnings.add("event=peer_listener_open reason=\"" + unmet.message() + "\"");
+                }
+            }
+            if (found.isEmpty()) {
+                return config;
+            }
         } catch (ConfigException e) {
-            throw new ConfigException(e.problems().stream()
-                    .map(p -> new ConfigProblem(variables.getOrDefault(p.key(), p.key()), p.value(), p.reason()))
-                    .toList());
+            found.addAll(e.problems());
         }
+        throw new ConfigException(found.stream()
+                .map(p -> new ConfigProblem(variables.getOrDefault(p.key(), p.key()), p.value(), p.reason()))
+                .toList());
     }
 
-    /** All texts by key; what was added last wins. */
+    private NodeConfig withJaasFile(NodeConfig config, Map<String, String> all) throws ConfigException {
+        if (jaasFile.isEmpty()) {
+            return config;
+        }
+        Map<String, String> settings = JaasFile.settings(jaasFile.get(), config);
+        if (settings.isEmpty()) {
+            warnings.add("event=jaas_file_unused file=" + jaasFile.get()
+                    + " reason=\"no SASL listener takes a login module from a KafkaServer section\"");
+            return config;
+        }
+        all.putAll(settings);
+        return NodeConfig.parse(all);
+    }
+
+    /** Returns log messages about settings that have no effect, after {@link #parse}. They contain no secrets. */
+    public List<String> warnings() {
+        List<String> all = new ArrayList<>(warnings);
+        if (!unusedVariables.isEmpty()) {
+            all.add("event=variables_unused variables=\"" + String.join(" ", unusedVariables)
+                    + "\" see=docs/configuration.md");
+        }
+        if (!overriddenFileKeys.isEmpty()) {
+            all.add("event=file_overridden_by_variables keys=\"" + String.join(" ", overriddenFileKeys) + "\"");
+        }
+        return all;
+    }
+
+    /** Returns the values by key, without fallbacks and the JAAS file. */
     public Map<String, String> texts() {
         return Map.copyOf(texts);
     }
 
-    private static String keyOf(String variable) {
-        return variable.substring(ENVIRONMENT_PREFIX.length())
+    /** Returns the key of a variable: one underscore is a dot, two are an underscore, and three are a hyphen. */
+    static String keyOf(String variable, String prefix) {
+        return variable.substring(prefix.length())
                 .toLowerCase(Locale.ROOT)
-                .replace('_', '.');
+                .replace('_', '.')
+                .replace("...", "-")
+                .replace("..", "_");
     }
 }

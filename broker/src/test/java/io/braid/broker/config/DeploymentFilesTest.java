@@ -30,7 +30,7 @@ class DeploymentFilesTest {
         Map<String, String> environment = new TreeMap<>();
         Matcher variable = VARIABLE.matcher(Files.readString(Path.of("..", file)));
         while (variable.find()) {
-            environment.put(variable.group(1), "");
+            environment.put(variable.group(1).replace(Fallbacks.PREFIX, "BRAID_"), "");
         }
 
         assertThat(environment).containsKey(oneOfThem);

@@ -1,0 +1,137 @@
+package io.braid.broker.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The broker settings among the {@code KAFKA_*} variables, read as the container images of Apache Kafka, Confluent and
+ * Bitnami read them. Kubernetes, Kafka's scripts and client applications use the same prefix, so a variable that names no
+ * key is only reported, unless ignoring it would weaken the node's security. Confined to one thread.
+ */
+final class KafkaVariables {
+    static final String PREFIX = "KAFKA_";
+
+    private static final String BITNAMI_PREFIX = "KAFKA_CFG_";
+    private static final Path SECRETS = Path.of("/etc/kafka/secrets");
+
+    /** Variables that name a key store in {@link #SECRETS}, and the keys that receive its path. */
+    private static final Map<String, String> STORE_FILES = Map.of(
+            "KAFKA_SSL_KEYSTORE_FILENAME", "ssl.keystore.location",
+            "KAFKA_SSL_TRUSTSTORE_FILENAME", "ssl.truststore.location");
+
+    /** Variables that name a password file in {@link #SECRETS}, and the keys that receive its content. */
+    private static final Map<String, String> PASSWORD_FILES = Map.of(
+            "KAFKA_SSL_KEYSTORE_CREDENTIALS", "ssl.keystore.password",
+            "KAFKA_SSL_KEY_CREDENTIALS", "ssl.key.password",
+            "KAFKA_SSL_TRUSTSTORE_CREDENTIALS", "ssl.truststore.password");
+
+    /** Unsupported keys that restrict clients, or that change the meaning of other values. */
+    private static final List<String> NEVER_IGNORED = List.of(
+            ListenerConfig.PREFIX,
+            "principal.builder.class",
+            "ssl.engine.factory.class",
+            "security.providers",
+            "create.topic.policy.class.name",
+            "alter.config.policy.class.name",
+            "client.quota.callback.class",
+            "config.providers");
+
+    /** The options of KAFKA_OPTS that {@code bin/braid} passes to the JVM. */
+    private static final Pattern PASSED_OPTION =
+            Pattern.compile("-D(java\\.security\\.(auth\\.login\\.config|krb5\\.conf)=|org\\.apache\\.kafka\\.).*");
+
+    private final Map<String, String> settings = new HashMap<>();
+    private final Map<String, String> variables = new HashMap<>();
+    private final List<String> unused = new ArrayList<>();
+    private final List<ConfigProblem> problems = new ArrayList<>();
+
+    /** Reads the variables, and the password files that they name. {@code file} holds the settings of the node's file. */
+    KafkaVariables(Map<String, String> environment, Map<String, String> file) {
+        new TreeMap<>(environment).forEach((name, value) -> {
+            if (name.startsWith(PREFIX)) {
+                read(name, value.strip());
+            }
+        });
+        // Kafka prefers log.dirs wherever it is set, and many scripts use KAFKA_LOG_DIR for application logs.
+        String logDirs = NodeKeys.LOG_DIRS.name();
+        if ((file.containsKey(logDirs) || settings.containsKey(logDirs)) && settings.remove("log.dir") != null) {
+            unused.add(variables.remove("log.dir"));
+        }
+        String advertised = NodeKeys.ADVERTISED_LISTENERS.name();
+        String listeners = NodeKeys.LISTENERS.name();
+        if (settings.containsKey(advertised) && !settings.containsKey(listeners) && !file.containsKey(listeners)) {
+            set(listeners, settings.get(advertised).replaceAll("://[^,]*:", "://0.0.0.0:"), variables.get(advertised));
+        }
+    }
+
+    private void read(String name, String value) {
+        String key = NodeConfigSources.keyOf(name, name.startsWith(BITNAMI_PREFIX) ? BITNAMI_PREFIX : PREFIX);
+        if (value.isEmpty()) {
+            unused.add(name);
+        } else if (STORE_FILES.containsKey(name)) {
+            set(STORE_FILES.get(name), SECRETS.resolve(value).toString(), name);
+        } else if (PASSWORD_FILES.containsKey(name)) {
+            readPassword(name, SECRETS.resolve(value));
+        } else if (isKey(key)) {
+            set(key, value, name);
+        } else if (NEVER_IGNORED.stream().anyMatch(key::startsWith) && !isServiceLink(name)) {
+            Optional<String> reason = NodeKeys.TABLE.refusal(key, "").map(ConfigProblem::reason);
+            problems.add(new ConfigProblem(name, "(hidden)", reason.orElse("is not supported")));
+        } else if (!name.equals("KAFKA_OPTS")
+                || !Stream.of(value.split("\\s+")).allMatch(PASSED_OPTION.asMatchPredicate())) {
+            unused.add(name);
+        }
+    }
+
+    private static boolean isKey(String key) {
+        return NodeKeys.TABLE.find(key).isPresent()
+                || NodeKeys.TABLE.names(key).size() > 1
+                || key.equals(KafkaControllers.BOOTSTRAP);
+    }
+
+    private static boolean isServiceLink(String name) {
+        return name.endsWith("_SERVICE_HOST") || name.endsWith("_PORT") || name.contains("_PORT_");
+    }
+
+    private void readPassword(String name, Path file) {
+        try {
+            set(PASSWORD_FILES.get(name), TextFile.read(file).stripTrailing(), name);
+        } catch (IOException e) {
+            // The message would repeat the value, which is the password itself if the variable was misunderstood.
+            problems.add(new ConfigProblem(name, "(hidden)", "must name a readable file in " + SECRETS));
+        }
+    }
+
+    private void set(String key, String value, String variable) {
+        settings.put(key, value);
+        variables.put(key, variable);
+    }
+
+    /** Returns the values by key. */
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    /** Returns the variable that set each key. */
+    Map<String, String> variables() {
+        return variables;
+    }
+
+    /** Returns the names of the variables that have no effect. */
+    List<String> unused() {
+        return unused;
+    }
+
+    /** Returns the problems that must prevent the start. */
+    List<ConfigProblem> problems() {
+        return problems;
+    }
+}
