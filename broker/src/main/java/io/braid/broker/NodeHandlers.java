@@ -4,6 +4,7 @@ import io.braid.broker.audit.AuditedAuthorizer;
 import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.ShardCoordinatorLog;
 import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.fetch.FetchHandler;
@@ -84,6 +85,7 @@ final class NodeHandlers implements AutoCloseable {
     private final ThreadPoolExecutor background;
     private final FetchHandler fetch;
     private final ProduceHandler produce;
+    private final CoordinatorMemory coordinatorMemory;
     private final GroupService groups;
     private final TransactionService transactions;
     private final WatchHandler watch;
@@ -152,6 +154,9 @@ final class NodeHandlers implements AutoCloseable {
         PoolPolicy pools = new PoolPolicy(config.quorum().shardsPerPool(), PoolPolicy.DEFAULT.minBrokers());
         ToIntFunction<TopicImage> minInSyncReplicas =
                 topic -> topicSettings.of(metadata.image(), topic).minInsyncReplicas();
+        coordinatorMemory =
+                CoordinatorMemory.of(config.values(), Runtime.getRuntime().maxMemory());
+        metrics.groups().watch(coordinatorMemory);
         groups = new GroupService(new GroupService.Node(
                 config.node().nodeId(),
                 config.values(),
@@ -167,6 +172,7 @@ final class NodeHandlers implements AutoCloseable {
                 new ThreadTimer("braid-groups"),
                 SteadyClock.SYSTEM::nowMs,
                 background,
+                coordinatorMemory,
                 metrics.groups()));
         ShardTransactions held = new ShardTransactions(shards, topic -> metadata.image()
                 .topic(topic)
@@ -190,6 +196,7 @@ final class NodeHandlers implements AutoCloseable {
                 producerIds,
                 new ThreadTimer("braid-transactions"),
                 background,
+                coordinatorMemory,
                 metrics.transactions()));
         shards.onTransactions(transactions);
         GatewayView gateways = GatewayView.of(config);
@@ -286,6 +293,10 @@ final class NodeHandlers implements AutoCloseable {
     /** The names of all topics. */
     SortedTopicNames names() {
         return names;
+    }
+
+    CoordinatorMemory coordinatorMemory() {
+        return coordinatorMemory;
     }
 
     GroupService groups() {

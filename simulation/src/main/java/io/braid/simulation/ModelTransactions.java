@@ -78,7 +78,7 @@ final class ModelTransactions {
     private void init(Optional<Producer> as) {
         producer = null;
         attempt = null;
-        ask(coordinator -> coordinator.init(id.name(), timeoutMs, as), this::goOn, error -> leave());
+        ask(coordinator -> coordinator.init(id.name(), "User:simulation", timeoutMs, as), this::goOn, error -> leave());
     }
 
     private void goOn(Producer now) {

@@ -3,6 +3,7 @@ package io.braid.simulation;
 import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeKeys;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupEvents;
@@ -37,10 +38,14 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimTransactions {
     private static final ConfigValues CONFIG = config();
 
+    /** Small enough that memory that is not returned after failovers makes the workloads fail. */
+    private static final long HEAP_BYTES = 512 << 10;
+
     private final SimCluster cluster;
     private final SimBroker broker;
     private final MetadataSource metadata = new Metadata();
     private final Timer timer = new Timer();
+    private final CoordinatorMemory memory = CoordinatorMemory.of(CONFIG, HEAP_BYTES);
     private final TransactionService service;
     private final GroupService groups;
     private ClusterImage applied;
@@ -59,6 +64,7 @@ final class SimTransactions {
                 timer,
                 broker.clock::wallMs,
                 Runnable::run,
+                memory,
                 new GroupFailures()));
         this.service = new TransactionService(new TransactionService.Node(
                 broker.id(),
@@ -72,6 +78,7 @@ final class SimTransactions {
                 new ProducerIds(broker.id(), metadata),
                 timer,
                 Runnable::run,
+                memory,
                 new Events()));
     }
 

@@ -19,6 +19,7 @@ final class BatchBuilder<R> {
     private final RecordFormat<R> format;
     private final List<ByteBuffer> full = new ArrayList<>();
     private MemoryRecordsBuilder open;
+    private long fullBytes;
 
     BatchBuilder(RecordFormat<R> format) {
         this.format = format;
@@ -26,6 +27,10 @@ final class BatchBuilder<R> {
 
     boolean isEmpty() {
         return open == null && full.isEmpty();
+    }
+
+    long sizeInBytes() {
+        return fullBytes + (open == null ? 0 : open.estimatedSizeInBytes());
     }
 
     void add(R record, long nowMs) {
@@ -49,17 +54,21 @@ final class BatchBuilder<R> {
         close();
         List<ByteBuffer> taken = List.copyOf(full);
         full.clear();
+        fullBytes = 0;
         return taken;
     }
 
     void clear() {
         open = null;
         full.clear();
+        fullBytes = 0;
     }
 
     private void close() {
         if (open != null) {
-            full.add(open.build().buffer());
+            ByteBuffer batch = open.build().buffer();
+            full.add(batch);
+            fullBytes += batch.remaining();
             open = null;
         }
     }

@@ -1,12 +1,15 @@
 package io.braid.broker.coordinator;
 
+import io.braid.broker.config.CoordinatorKeys;
 import io.braid.image.ClusterImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -32,10 +35,15 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     /** A tick that is this late means that heartbeats wait to be read: members get as long again before they expire. */
     private static final long STALL_MS = 1000;
 
+    /** The log is rewritten after the state has lost this much, so that a load does not have to replay the deleted state. */
+    private static final long SHRUNK_BYTES = 1 << 20;
+
     private enum Phase {
         LOADING,
         ACTIVE,
         FAILED,
+        /** The stored state does not fit in memory. */
+        TOO_LARGE,
         CLOSED
     }
 
@@ -56,12 +64,14 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         private final List<Answer<?>> answers = new ArrayList<>();
         private boolean beginsSnapshot;
         private boolean endsSnapshot;
+        private int bytes;
     }
 
     private final String name;
     private final int partition;
     private final CoordinatorLog log;
-    private final Supplier<C> cores;
+    private final CoordinatorMemory memory;
+    private final Function<MemoryAccount, C> cores;
     private final RecordFormat<R> format;
     private final Supplier<ClusterImage> image;
     private final Executor background;
@@ -75,6 +85,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     // What was begun under an older number has lost its meaning.
     private int incarnation;
     private C core;
+    private MemoryAccount account;
+    private long flightBytes;
+    // The size at which the last load was abandoned.
+    private long neededBytes;
     private boolean flushAsked;
     private long retryMs;
     private long lastTickMs;
@@ -93,7 +107,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             String name,
             int partition,
             CoordinatorLog log,
-            Supplier<C> cores,
+            CoordinatorMemory memory,
+            Function<MemoryAccount, C> cores,
             RecordFormat<R> format,
             Supplier<ClusterImage> image,
             Executor background,
@@ -101,6 +116,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         this.name = name;
         this.partition = partition;
         this.log = log;
+        this.memory = memory;
+        this.account = memory.open();
         this.cores = cores;
         this.format = format;
         this.image = image;
@@ -157,6 +174,9 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         boolean submitted = log.run(partition, nowMs -> {
             if (phase == Phase.ACTIVE) {
                 look.accept(core);
+            } else if (phase == Phase.TOO_LARGE) {
+                otherwise.accept(
+                        Errors.NOT_COORDINATOR); // listings omit it, so that the operator can find groups to delete
             } else {
                 otherwise.accept(refusal());
             }
@@ -182,20 +202,25 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         if (phase == Phase.CLOSED) {
             return;
         }
-        phase = Phase.LOADING;
+        enter(Phase.LOADING);
         wakeMs = DeadlineHeap.NEVER;
         int load = ++incarnation;
-        C fresh = cores.get();
-        core = fresh;
+        account.close();
+        account = memory.open();
+        account.beginLoad();
+        core = cores.apply(account);
+        AtomicBoolean abandoned = new AtomicBoolean();
         log.read(partition, new RecordSink<>(format, new RecordSink.Target<R>() {
             @Override
             public boolean apply(List<R> records, Runnable applied) {
-                return log.run(partition, nowMs -> {
-                    if (load == incarnation) {
-                        guarded(() -> records.forEach(fresh::apply));
-                    }
-                    applied.run();
-                });
+                return !abandoned.get()
+                        && log.run(partition, nowMs -> {
+                            if (load == incarnation) {
+                                guarded(() -> replay(records, nowMs));
+                            }
+                            abandoned.set(load != incarnation);
+                            applied.run();
+                        });
             }
 
             @Override
@@ -222,9 +247,36 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }));
     }
 
+    private void replay(List<R> records, long nowMs) {
+        for (R record : records) {
+            core.apply(record);
+            if (account.exceedsCeiling()) {
+                abandonLoad(nowMs);
+                return;
+            }
+        }
+    }
+
+    /** Leaves the state on disk. The partition loads again when the node has room for more than was loaded this time. */
+    private void abandonLoad(long nowMs) {
+        neededBytes = account.bytes();
+        LOG.error(
+                "event=coordinator_state_too_large topic={} partition={} loaded_bytes={} ceiling_bytes={}"
+                        + " action=\"the partition is unavailable and its data is intact; restart with a larger heap or {},"
+                        + " then delete unused groups\"",
+                name,
+                partition,
+                neededBytes,
+                memory.ceilingBytes(),
+                CoordinatorKeys.LOAD_MAX_HEAP_PERCENT.name());
+        drop(Errors.COORDINATOR_NOT_AVAILABLE, Phase.TOO_LARGE);
+        retryLater(Phase.TOO_LARGE, nowMs + RETRY_MS);
+    }
+
     private void loaded(long count, long startMs, long nowMs) {
+        account.endLoad();
         core.onLoaded(nowMs);
-        phase = Phase.ACTIVE;
+        enter(Phase.ACTIVE);
         lastTickMs = nowMs;
         wakeMs = core.nextDeadlineMs();
         events.loaded(count, nowMs - startMs);
@@ -237,6 +289,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     private void loadFailed(Errors error, String why, long nowMs) {
+        drop(error, Phase.LOADING);
         if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
             retryLater(Phase.LOADING, nowMs + RETRY_SOON_MS); // the last leader's end is about to be committed
             return;
@@ -252,9 +305,14 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     private void retryLater(Phase meanwhile, long atMs) {
-        phase = meanwhile;
+        enter(meanwhile);
         retryMs = atMs;
         wakeMs = atMs;
+    }
+
+    private void enter(Phase next) {
+        memory.unloaded.addAndGet((next == Phase.TOO_LARGE ? 1 : 0) - (phase == Phase.TOO_LARGE ? 1 : 0));
+        phase = next;
     }
 
     // ---- deciding
@@ -286,7 +344,9 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private void tick(long nowMs) {
         tickAsked = false;
         if (phase != Phase.ACTIVE) {
-            if (phase != Phase.CLOSED && nowMs >= retryMs) {
+            if (phase == Phase.TOO_LARGE && memory.usedBytes() + neededBytes >= memory.ceilingBytes()) {
+                retryLater(Phase.TOO_LARGE, nowMs + RETRY_MS);
+            } else if (phase != Phase.CLOSED && nowMs >= retryMs) {
                 load(nowMs);
             }
             return;
@@ -341,6 +401,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** The flush comes in behind the requests that wait now, so that they share its batch. */
     private void askFlush() {
+        account.setQueued(flightBytes + batches.sizeInBytes());
         if (!flushAsked) {
             flushAsked = true;
             int begun = incarnation;
@@ -364,6 +425,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 flight.answers.addAll(openAnswers);
                 openAnswers.clear();
             }
+            flight.bytes = taken.get(i).remaining();
+            flightBytes += flight.bytes;
             flights.add(flight);
             log.append(partition, taken.get(i), (error, baseOffset, nextOffset) -> {
                 if (begun == incarnation && phase == Phase.ACTIVE) {
@@ -380,6 +443,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             return;
         }
         Flight flight = flights.remove();
+        flightBytes -= flight.bytes;
+        account.setQueued(flightBytes + batches.sizeInBytes());
         flight.answers.forEach(Answer::send);
         bound.appended(baseOffset, nextOffset, flight.beginsSnapshot, flight.endsSnapshot)
                 .ifPresent(offset -> log.dropBefore(partition, offset));
@@ -393,12 +458,16 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Writes the next slice of the state anew, so that what was written before becomes superfluous. */
     private void writeSnapshotIfDue(long nowMs) {
-        if (!bound.isDue(core.state().size())) {
-            return;
+        if (account.takeShrunk(SHRUNK_BYTES)) {
+            bound.renew();
         }
-        bound.nextSlice(core.state(), record -> batches.add(record, nowMs));
+        if (bound.isDue(core.state().size())) {
+            bound.nextSlice(core.state(), record -> batches.add(record, nowMs));
+        }
         if (!batches.isEmpty()) {
             askFlush();
+        } else if (flights.isEmpty()) {
+            bound.finishEmpty().ifPresent(offset -> log.dropBefore(partition, offset));
         }
     }
 
@@ -424,13 +493,14 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             return;
         }
         incarnation++;
-        phase = next;
+        enter(next);
         wakeMs = DeadlineHeap.NEVER;
         flushAsked = false;
         List<Answer<?>> waiting = new ArrayList<>();
         flights.forEach(flight -> waiting.addAll(flight.answers));
         waiting.addAll(openAnswers);
         flights.clear();
+        flightBytes = 0;
         openAnswers.clear();
         batches.clear();
         waiting.forEach(answer -> answer.fail(error));
@@ -438,5 +508,6 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             core.onUnload(error).forEach(Answer::send);
             core = null;
         }
+        account.close();
     }
 }

@@ -78,6 +78,11 @@ final class LogBound<R> {
         ends = keysLeft.isEmpty();
     }
 
+    /** Completes a snapshot that has no records, and returns the offset below which the log is not needed. */
+    OptionalLong finishEmpty() {
+        return begins && ends ? appended(nextOffset, nextOffset, takeBegins(), takeEnds()) : OptionalLong.empty();
+    }
+
     /** The batches that were being collected are now on their way; what they are to the snapshot. */
     boolean takeBegins() {
         boolean taken = begins;

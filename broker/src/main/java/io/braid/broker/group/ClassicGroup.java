@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.group.consumer.ClassicBytes;
 import io.braid.protocol.page.GroupMember;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ public final class ClassicGroup implements Group {
     /** The protocol type of Kafka's consumers. */
     static final String CONSUMER = "consumer";
 
+    private static final int GROUP_BYTES = 1000;
+
     private final String groupId;
     private final GroupConfig config;
     private final Map<String, ClassicMember> members = new LinkedHashMap<>();
@@ -44,9 +47,15 @@ public final class ClassicGroup implements Group {
     // No session ends before this; it may be earlier than the earliest end.
     private long sessionsFromMs = NEVER;
 
+    // Parts of the estimated heap.
+    private final long emptyBytes;
+    private long memberBytes;
+    private long writtenBytes;
+
     ClassicGroup(String groupId, GroupConfig config) {
         this.groupId = groupId;
         this.config = config;
+        this.emptyBytes = GROUP_BYTES + 3 * Footprint.of(groupId);
         this.rebalance = new ClassicRebalance(this, config.initialRebalanceDelayMs());
     }
 
@@ -98,6 +107,21 @@ public final class ClassicGroup implements Group {
     @Override
     public int memberCount() {
         return members.size();
+    }
+
+    @Override
+    public long bytes() {
+        // The members pay for the set of topics, but the set stays until the next generation.
+        return emptyBytes
+                + 2L * (protocolType.length() + protocol.length())
+                + Math.max(memberBytes, topics.bytes())
+                + pending.bytes()
+                + writtenBytes;
+    }
+
+    /** Returns the memory that applying the record would add. */
+    long growth(ClassicGroupChanged record) {
+        return record.bytes() - writtenBytes;
     }
 
     @Override
@@ -173,6 +197,7 @@ public final class ClassicGroup implements Group {
 
     void apply(ClassicGroupChanged record) {
         written = record;
+        writtenBytes = record.bytes();
         generation = record.generation();
         protocolType = record.protocolType();
         protocol = record.protocol();
@@ -180,6 +205,7 @@ public final class ClassicGroup implements Group {
         changedMs = record.changedMs();
         Map<String, ClassicMember> before = new HashMap<>(members);
         members.clear();
+        memberBytes = 0;
         memberIdByInstance.clear();
         for (ClassicGroupChanged.Member of : record.members()) {
             ClassicMember member = before.get(of.memberId());
@@ -247,15 +273,25 @@ public final class ClassicGroup implements Group {
 
     /** Adds a member, or one that was taken out and changed. */
     void put(ClassicMember member) {
-        members.put(member.memberId(), member);
+        ClassicMember previous = members.put(member.memberId(), member);
+        memberBytes += member.bytes() - (previous == null ? 0 : previous.bytes());
         if (member.isStatic()) {
             memberIdByInstance.put(member.instanceId(), member.memberId());
         }
     }
 
+    /** Runs a change of a member's client or protocols, and updates the group's size. */
+    void change(ClassicMember member, Consumer<ClassicMember> change) {
+        memberBytes -= member.bytes();
+        change.accept(member);
+        memberBytes += member.bytes();
+    }
+
     /** Takes a member out; who led is followed by the member that has been there longest. */
     void take(ClassicMember member) {
-        members.remove(member.memberId());
+        if (members.remove(member.memberId()) != null) {
+            memberBytes -= member.bytes();
+        }
         if (member.isStatic()) {
             memberIdByInstance.remove(member.instanceId(), member.memberId());
         }

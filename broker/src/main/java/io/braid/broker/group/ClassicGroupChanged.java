@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.Footprint;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +29,22 @@ public record ClassicGroupChanged(
         Objects.requireNonNull(protocol);
         Objects.requireNonNull(leader);
         members = List.copyOf(members);
+    }
+
+    private static final int MEMBER_BYTES = 80;
+
+    /** Returns the estimated heap of the record, which outlives the members that it describes. */
+    long bytes() {
+        long bytes = Footprint.of(protocolType) + Footprint.of(protocol);
+        for (Member member : members) {
+            bytes += MEMBER_BYTES
+                    + Footprint.of(member.memberId())
+                    + Footprint.of(member.instanceId())
+                    + Footprint.of(member.clientId())
+                    + member.metadata().length
+                    + member.assignment().length;
+        }
+        return bytes;
     }
 
     /**

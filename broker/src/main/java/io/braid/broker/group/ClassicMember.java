@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,9 @@ public final class ClassicMember {
     }
 
     static final byte[] NOTHING = {};
+
+    private static final int MEMBER_BYTES = 300;
+    private static final int PROTOCOL_BYTES = 48;
 
     private final String memberId;
     private final String instanceId;
@@ -125,6 +129,37 @@ public final class ClassicMember {
             protocols.add(new Protocol(p.name(), p.metadata()));
         }
         return protocols;
+    }
+
+    // ---- memory
+
+    /** Returns the estimated heap of the member. Its assignment belongs to the group's record. */
+    long bytes() {
+        return bytesOf(memberId, instanceId, clientId, clientHost, protocols);
+    }
+
+    static long bytesOf(
+            String memberId, String instanceId, String clientId, String clientHost, List<Protocol> protocols) {
+        long topicBytes = 0;
+        for (Protocol protocol : protocols) {
+            topicBytes = Math.max(topicBytes, SubscribedTopics.estimate(protocol.metadata()));
+        }
+        return MEMBER_BYTES
+                + Footprint.of(memberId)
+                + Footprint.of(instanceId)
+                + Footprint.of(clientId)
+                + Footprint.of(clientHost)
+                + bytesOf(protocols)
+                + topicBytes;
+    }
+
+    /** Returns the estimated heap of a list of protocols. */
+    public static long bytesOf(List<Protocol> protocols) {
+        long bytes = 0;
+        for (Protocol protocol : protocols) {
+            bytes += PROTOCOL_BYTES + Footprint.of(protocol.name()) + protocol.metadata().length;
+        }
+        return bytes;
     }
 
     // ---- session and waiting

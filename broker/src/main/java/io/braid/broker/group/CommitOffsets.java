@@ -43,6 +43,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     @Override
     public void decide(Turn turn) {
         Errors groupError = checkGroup(turn);
+        CommitAdmission admission = new CommitAdmission(turn, groupId(), from.user());
         OffsetCommitResponseData answer = new OffsetCommitResponseData();
         for (OffsetCommitRequestTopic asked : request().topics()) {
             boolean byId = from.version() >= TOPIC_IDS;
@@ -55,6 +56,9 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                 Errors error = topicError != Errors.NONE ? topicError : partitionError(topic.get(), partition);
                 error = error != Errors.NONE ? error : memberError(turn, groupError, topic.get(), partition);
                 error = error != Errors.NONE ? error : metadataError(partition);
+                error = error != Errors.NONE
+                        ? error
+                        : admission.check(topic.get(), partition.partitionIndex(), partition.committedMetadata());
                 if (error == Errors.NONE) {
                     write(turn, topic.get(), partition);
                 }

@@ -52,6 +52,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
     @Override
     public void decide(Turn turn) {
         Errors groupError = groupError(turn);
+        CommitAdmission admission = new CommitAdmission(turn, groupId(), from.user());
         TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
         for (TxnOffsetCommitRequestTopic asked : request().topics()) {
             boolean byId = from.version() >= TOPIC_IDS;
@@ -62,6 +63,13 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
                 Errors error = topicError(byId, topic.map(TopicImage::name).orElse(asked.name()), topic, partition);
                 error = error != Errors.NONE ? error : groupError;
+                error = error != Errors.NONE
+                        ? error
+                        : admission.checkPending(
+                                request().producerId(),
+                                topic.get(),
+                                partition.partitionIndex(),
+                                partition.committedMetadata());
                 if (error == Errors.NONE) {
                     write(turn, topic.get(), partition);
                 }

@@ -1,7 +1,5 @@
 package io.braid.broker.group;
 
-import java.util.Objects;
-
 /**
  * A committed offset. Immutable.
  *
@@ -14,6 +12,6 @@ public record CommittedOffset(long offset, int leaderEpoch, String metadata, lon
     public static final long NO_EXPIRY = -1;
 
     public CommittedOffset {
-        Objects.requireNonNull(metadata);
+        metadata = metadata.isEmpty() ? "" : metadata; // most offsets have none, and share one string
     }
 }

@@ -31,6 +31,9 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
 
     int memberCount();
 
+    /** Returns the estimated heap of the group and its members, in constant time. */
+    long bytes();
+
     /**
      * Members with what they have, in an order that stays while they do.
      *

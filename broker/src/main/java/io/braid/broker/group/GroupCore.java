@@ -2,8 +2,10 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorCore;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Collection;
@@ -23,20 +25,26 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     private final GroupIds ids;
     private final GroupState state;
     private final DeadlineHeap deadlines = new DeadlineHeap();
+    private final Consumer<String> forgetDeadline = deadlines::forget;
     private final EndedTransactions ended = new EndedTransactions();
     private final OffsetExpiry expiry;
     private final IntConsumer rebalances;
     private long lastMs;
 
     public GroupCore(ConsumerProtocol consumerProtocol, GroupConfig config, GroupIds ids) {
-        this(consumerProtocol, config, ids, count -> {});
+        this(consumerProtocol, config, ids, CoordinatorMemory.unlimited().open(), count -> {});
     }
 
     /** @param rebalances told how many ended, after each turn in which some did; for what is measured */
-    GroupCore(ConsumerProtocol consumerProtocol, GroupConfig config, GroupIds ids, IntConsumer rebalances) {
+    GroupCore(
+            ConsumerProtocol consumerProtocol,
+            GroupConfig config,
+            GroupIds ids,
+            MemoryAccount memory,
+            IntConsumer rebalances) {
         this.rebalances = rebalances;
         this.ids = ids;
-        this.state = new GroupState(consumerProtocol, config);
+        this.state = new GroupState(consumerProtocol, config, memory);
         this.expiry = new OffsetExpiry(config);
     }
 
@@ -45,6 +53,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     @Override
     public void apply(GroupRecord record) {
         state.apply(record);
+        state.updateAccount(forgetDeadline);
     }
 
     /** Members have a full session from now on. */
@@ -133,6 +142,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     }
 
     private Decision<GroupRecord, GroupRequest> done(Turn turn) {
+        state.updateAccount(forgetDeadline);
         if (turn.rebalances() > 0) {
             rebalances.accept(turn.rebalances());
         }
@@ -140,6 +150,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     }
 
     private void reschedule(String groupId) {
+        state.onChanged(groupId);
         state.group(groupId).ifPresent(group -> deadlines.want(groupId, group.nextDeadlineMs()));
     }
 }

@@ -1,11 +1,11 @@
 package io.braid.broker.group;
 
-import java.util.Arrays;
+import io.braid.broker.coordinator.Footprint;
+import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -13,12 +13,20 @@ import org.apache.kafka.common.Uuid;
  * the name then: one that is created anew under it starts without any. Owned by the core's thread.
  */
 final class GroupOffsets {
-    private final NavigableMap<String, OfTopic> byTopic = new TreeMap<>();
+    // Estimated heap of the object and its entries in the maps of the state, of a topic, of a topic's map, and of an
+    // offset.
+    private static final int GROUP_BYTES = 400;
+    private static final int TOPIC_BYTES = 56;
+    private static final int MAP_BYTES = 120;
+    private static final int OFFSET_BYTES = 72;
 
-    private record OfTopic(Uuid id, Int2ObjectHashMap<CommittedOffset> partitions) {
-        OfTopic(Uuid id) {
-            this(id, new Int2ObjectHashMap<>(8, 0.65f, false));
-        }
+    private final NavigableMap<String, TopicOffsets> byTopic = new TreeMap<>();
+    private final int idLength;
+    private long bytes;
+
+    GroupOffsets(String groupId) {
+        idLength = groupId.length();
+        bytes = GROUP_BYTES + 2 * Footprint.of(groupId);
     }
 
     /** Told of each offset. */
@@ -33,36 +41,76 @@ final class GroupOffsets {
 
     /** Whether there are offsets of the very topic, not of one before it. */
     boolean has(String topic, Uuid topicId) {
-        OfTopic of = byTopic.get(topic);
-        return of != null && of.id().equals(topicId);
+        TopicOffsets of = byTopic.get(topic);
+        return of != null && of.isOf(topicId);
     }
 
     /** The offset, or null. */
     CommittedOffset get(String topic, Uuid topicId, int partition) {
-        return has(topic, topicId) ? byTopic.get(topic).partitions().get(partition) : null;
+        TopicOffsets of = byTopic.get(topic);
+        return of != null && of.isOf(topicId) ? of.get(partition) : null;
     }
 
     /** Keeps an offset; those of another topic that had the name before go. How many more there are now. */
     int put(String topic, Uuid topicId, int partition, CommittedOffset offset) {
         int gone = 0;
-        if (!has(topic, topicId)) {
-            OfTopic former = byTopic.put(topic, new OfTopic(topicId));
-            gone = former == null ? 0 : former.partitions().size();
+        TopicOffsets of = byTopic.get(topic);
+        if (of == null || !of.isOf(topicId)) {
+            gone = of == null ? 0 : of.size();
+            forEach(topic, (name, id, former, any) -> remove(name, former));
+            of = new TopicOffsets(topicId);
+            byTopic.put(topic, of);
         }
-        boolean added = byTopic.get(topic).partitions().put(partition, offset) == null;
-        return (added ? 1 : 0) - gone;
+        CommittedOffset previous = of.put(partition, offset);
+        bytes += Footprint.of(offset.metadata())
+                + (previous == null ? entryBytes(topic, of.size() - 1) : -Footprint.of(previous.metadata()));
+        return (previous == null ? 1 : 0) - gone;
     }
 
     /** Whether the partition had one. */
     boolean remove(String topic, int partition) {
-        OfTopic of = byTopic.get(topic);
-        if (of == null || of.partitions().remove(partition) == null) {
+        TopicOffsets of = byTopic.get(topic);
+        CommittedOffset removed = of == null ? null : of.remove(partition);
+        if (removed == null) {
             return false;
         }
-        if (of.partitions().isEmpty()) {
+        bytes -= entryBytes(topic, of.size()) + Footprint.of(removed.metadata());
+        if (of.size() == 0) {
             byTopic.remove(topic);
         }
         return true;
+    }
+
+    /** Returns the estimated heap; 0 without offsets, because the state then discards this object. */
+    long bytes() {
+        return isEmpty() ? 0 : bytes;
+    }
+
+    /**
+     * Returns by how much {@link #put} would raise {@link #bytes}, at most.
+     *
+     * @param offsets null if the group has none
+     * @param metadata null if the offset has none
+     */
+    static long growth(GroupOffsets offsets, String groupId, TopicImage topic, int partition, String metadata) {
+        long metadataBytes = metadata == null ? 0 : Footprint.of(metadata);
+        if (offsets == null) {
+            GroupOffsets empty = new GroupOffsets(groupId);
+            return empty.bytes + empty.entryBytes(topic.name(), 0) + metadataBytes;
+        }
+        TopicOffsets of = offsets.byTopic.get(topic.name());
+        if (of == null || !of.isOf(topic.id())) {
+            return offsets.entryBytes(topic.name(), 0) + metadataBytes;
+        }
+        CommittedOffset previous = of.get(partition);
+        return metadataBytes
+                + (previous == null ? offsets.entryBytes(topic.name(), of.size()) : -Footprint.of(previous.metadata()));
+    }
+
+    /** Returns the cost of one more offset, without its metadata, in a topic that has {@code others}. */
+    private long entryBytes(String topic, int others) {
+        long container = others == 0 ? TOPIC_BYTES + Footprint.of(topic) : others == 1 ? MAP_BYTES : 0;
+        return container + OFFSET_BYTES + Footprint.ofRepeatedNames(idLength + topic.length());
     }
 
     /** Topics that have offsets. */
@@ -80,14 +128,6 @@ final class GroupOffsets {
         return byTopic.tailMap(name, true).keySet();
     }
 
-    private static int[] sorted(Int2ObjectHashMap<CommittedOffset> partitions) {
-        int[] numbers = new int[partitions.size()];
-        int[] count = {0};
-        partitions.forEachInt((partition, offset) -> numbers[count[0]++] = partition);
-        Arrays.sort(numbers);
-        return numbers;
-    }
-
     /** Visits topics and the partitions of each in ascending order. */
     void forEach(Visitor visitor) {
         for (String topic : List.copyOf(byTopic.keySet())) {
@@ -97,13 +137,16 @@ final class GroupOffsets {
 
     /** Visits the partitions of a topic in ascending order; the visitor may remove what it is told of. */
     void forEach(String topic, Visitor visitor) {
-        OfTopic of = byTopic.get(topic);
-        for (int partition : of == null ? new int[0] : sorted(of.partitions())) {
-            visitor.visit(topic, of.id(), partition, of.partitions().get(partition));
+        TopicOffsets of = byTopic.get(topic);
+        if (of != null) {
+            Uuid topicId = of.topicId();
+            for (int partition : of.partitions()) {
+                visitor.visit(topic, topicId, partition, of.get(partition));
+            }
         }
     }
 
     int size() {
-        return byTopic.values().stream().mapToInt(of -> of.partitions().size()).sum();
+        return byTopic.values().stream().mapToInt(TopicOffsets::size).sum();
     }
 }

@@ -5,6 +5,7 @@ import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTimer;
@@ -77,6 +78,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
             CoordinatorTimer timer,
             LongSupplier clockMs,
             Executor background,
+            CoordinatorMemory memory,
             GroupEvents events) {}
 
     private static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
@@ -106,7 +108,9 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         TOPIC,
                         partition,
                         node.logs().apply(topic),
-                        () -> new GroupCore(consumerProtocol, config, Uuid::randomUuid, node.events()::rebalanced),
+                        node.memory(),
+                        account -> new GroupCore(
+                                consumerProtocol, config, Uuid::randomUuid, account, node.events()::rebalanced),
                         codec,
                         metadata::image,
                         node.background(),

@@ -1,9 +1,12 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorState;
+import io.braid.broker.coordinator.MemoryAccount;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,10 +27,20 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final GroupConfig config;
     private final NavigableMap<String, Group> groups = new TreeMap<>();
     private final NavigableMap<String, GroupOffsets> offsets = new TreeMap<>();
-    private final PendingOffsets pending = new PendingOffsets();
+    private final PendingOffsets pending;
+    private final MemoryAccount memory;
+
+    /** The size of each group as the account has it. */
+    private final Map<String, Long> groupBytes = new HashMap<>();
+
+    /** Groups whose size may have changed since {@link #updateAccount}. */
+    private final ArrayDeque<String> changed = new ArrayDeque<>();
+
     private long offsetCount;
 
-    GroupState(ConsumerProtocol consumerProtocol, GroupConfig config) {
+    GroupState(ConsumerProtocol consumerProtocol, GroupConfig config, MemoryAccount memory) {
+        this.memory = memory;
+        this.pending = new PendingOffsets(memory);
         this.consumerProtocol = consumerProtocol;
         this.config = config;
     }
@@ -35,12 +48,16 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     /** Applies a record, in a turn or in a replay. */
     void apply(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
-            offsetCount += offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets())
-                    .put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
+            GroupOffsets of = offsets.computeIfAbsent(committed.groupId(), GroupOffsets::new);
+            long before = of.bytes();
+            offsetCount += of.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
+            memory.add(committed.groupId(), of.bytes() - before);
         } else if (record instanceof OffsetRemoved removed) {
             GroupOffsets of = offsets.get(removed.groupId());
             if (of != null) {
+                long before = of.bytes();
                 offsetCount -= of.remove(removed.topic(), removed.partition()) ? 1 : 0;
+                memory.add(removed.groupId(), of.bytes() - before);
                 if (of.isEmpty()) {
                     offsets.remove(removed.groupId());
                 }
@@ -49,14 +66,49 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             pending.apply(added);
         } else if (record instanceof OffsetSettled settled) {
             pending.apply(settled);
-        } else if (record instanceof ClassicGroupChanged changed) {
-            classicFor(changed.groupId()).apply(changed);
+        } else if (record instanceof ClassicGroupChanged generation) {
+            classicFor(generation.groupId()).apply(generation);
+            onChanged(generation.groupId());
         } else if (record instanceof ClassicGroupRemoved removed) {
             if (groups.get(removed.groupId()) instanceof ClassicGroup) {
                 groups.remove(removed.groupId());
+                onChanged(removed.groupId());
             }
         } else if (record instanceof ConsumerGroupRecord of) {
             apply(of);
+            onChanged(of.groupId());
+        }
+    }
+
+    MemoryAccount memory() {
+        return memory;
+    }
+
+    /** Notes that a group may have changed its size, with or without a record. */
+    void onChanged(String groupId) {
+        if (!groupId.equals(changed.peekLast())) {
+            changed.add(groupId);
+        }
+    }
+
+    /**
+     * Reports the changed groups to the account. Runs once per turn, so that a group that is removed and created again, as when it
+     * changes its protocol, remains charged to its user.
+     *
+     * @param removed receives the ids of groups that no longer exist
+     */
+    void updateAccount(Consumer<String> removed) {
+        for (String groupId = changed.poll(); groupId != null; groupId = changed.poll()) {
+            Group group = groups.get(groupId);
+            long before = groupBytes.getOrDefault(groupId, 0L);
+            long now = group == null ? 0 : group.bytes();
+            memory.add(groupId, now - before);
+            if (group == null) {
+                groupBytes.remove(groupId);
+                removed.accept(groupId);
+            } else if (now != before) {
+                groupBytes.put(groupId, now);
+            }
         }
     }
 
@@ -160,6 +212,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     /** Forgets a classic group that was never written to the log and that nobody is in. */
     void forget(ClassicGroup group) {
         groups.remove(group.groupId(), group);
+        onChanged(group.groupId());
     }
 
     /** The fewest records that make this state. */

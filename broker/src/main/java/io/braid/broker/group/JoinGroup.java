@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
+import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.Reply;
 import java.util.List;
 import java.util.Objects;
@@ -44,18 +46,20 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         } else {
             known.filter(ConsumerGroup.class::isInstance).ifPresent(group -> group.remove(turn));
             ClassicGroup group = turn.state().classicFor(groupId());
-            join(turn, group);
+            join(turn, group, known.filter(ClassicGroup.class::isInstance).isEmpty());
             group.forgetIfUnused(turn);
         }
     }
 
-    private void join(Turn turn, ClassicGroup group) {
+    private void join(Turn turn, ClassicGroup group, boolean newGroup) {
         String memberId = request().memberId();
         String instanceId = instanceId();
         if (!hasRoom(group)) {
             turn.answer(reply(), ClassicAnswers.joinFailed("", Errors.GROUP_MAX_SIZE_REACHED));
         } else if (!suits(group)) {
             fail(turn, Errors.INCONSISTENT_GROUP_PROTOCOL);
+        } else if (!hasMemory(turn, group, newGroup)) {
+            fail(turn, Errors.GROUP_MAX_SIZE_REACHED);
         } else if (memberId.isEmpty() && !instanceId.isEmpty()) {
             joinStatic(turn, group, instanceId);
         } else if (memberId.isEmpty()) {
@@ -154,7 +158,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
             turn.answer(reply(), group.rebalance().joined(member));
             return;
         }
-        describe(member);
+        group.change(member, this::describe);
         if (member.isJoining()) {
             turn.answer(
                     member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), Errors.REBALANCE_IN_PROGRESS));
@@ -174,6 +178,26 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                     || group.members().stream().filter(ClassicMember::isJoining).count() < config.maxSize();
         }
         return known.isPresent() || group.members().size() < config.maxSize();
+    }
+
+    private boolean hasMemory(Turn turn, ClassicGroup group, boolean newGroup) {
+        Optional<ClassicMember> known =
+                group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
+        String memberId = known.map(ClassicMember::memberId)
+                .orElseGet(() -> instanceId().isEmpty() ? from.clientId() : instanceId());
+        long moreBytes = ClassicMember.bytesOf(
+                memberId,
+                instanceId(),
+                from.clientId(),
+                from.clientHost(),
+                ClassicMember.protocolsOf(request().protocols()));
+        if (known.isPresent()) {
+            return turn.admits(groupId(), from.user(), moreBytes - known.get().bytes(), Growth.EXISTING);
+        }
+        if (newGroup) {
+            moreBytes += group.bytes() + Footprint.of(request().protocolType());
+        }
+        return turn.admits(groupId(), from.user(), moreBytes, Growth.NEW);
     }
 
     /** Whether there is a protocol that the member and everyone else supports. */

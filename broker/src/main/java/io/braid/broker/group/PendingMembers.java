@@ -1,14 +1,32 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.Footprint;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Member ids that were given out and have not joined yet (KIP-394), with the end of their session. Owned by the group. */
-final class PendingMembers {
+public final class PendingMembers {
     /** Ids given out at a time; who asks beyond is told that the group is full. */
-    static final int MAX = 10_000;
+    public static final int MAX = 10_000;
+
+    private static final int ENTRY_BYTES = 80;
 
     private final Map<String, Long> ends = new LinkedHashMap<>();
+
+    private long bytes;
+
+    PendingMembers() {}
+
+    /** Returns the estimated heap of one id. */
+    static long bytesOf(String memberId) {
+        return ENTRY_BYTES + Footprint.of(memberId);
+    }
+
+    long bytes() {
+        return bytes;
+    }
 
     boolean isEmpty() {
         return ends.isEmpty();
@@ -19,7 +37,9 @@ final class PendingMembers {
     }
 
     void add(String memberId, long endMs) {
-        ends.put(memberId, endMs);
+        if (ends.put(memberId, endMs) == null) {
+            bytes += bytesOf(memberId);
+        }
     }
 
     boolean contains(String memberId) {
@@ -28,12 +48,23 @@ final class PendingMembers {
 
     /** False when it was not there. */
     boolean remove(String memberId) {
-        return ends.remove(memberId) != null;
+        boolean removed = ends.remove(memberId) != null;
+        if (removed) {
+            bytes -= bytesOf(memberId);
+        }
+        return removed;
     }
 
     /** Forgets those whose session has ended; whether there were any. */
     boolean expire(long nowMs) {
-        return ends.values().removeIf(end -> end <= nowMs);
+        List<String> expired = new ArrayList<>();
+        ends.forEach((memberId, endMs) -> {
+            if (endMs <= nowMs) {
+                expired.add(memberId);
+            }
+        });
+        expired.forEach(this::remove);
+        return !expired.isEmpty();
     }
 
     long nextDeadlineMs() {

@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +15,11 @@ import org.apache.kafka.common.Uuid;
 final class PendingOffsets {
     private static final long NONE = Long.MIN_VALUE;
 
+    /** The estimated heap of the index entries for one producer and group. */
+    private static final int INDEX_BYTES = 400;
+
+    private final MemoryAccount memory;
+
     private final Map<Long, OfProducer> byProducer = new LinkedHashMap<>();
     /** The same offsets, indexed by group and then by producer. */
     private final Map<String, Map<Long, GroupOffsets>> byGroup = new LinkedHashMap<>();
@@ -25,22 +32,30 @@ final class PendingOffsets {
         long stamp;
     }
 
+    PendingOffsets(MemoryAccount memory) {
+        this.memory = memory;
+    }
+
     void apply(OffsetPending record) {
         OfProducer producer = byProducer.computeIfAbsent(record.producerId(), id -> new OfProducer());
         producer.epoch = record.producerEpoch();
         producer.stamp = record.stamp();
-        GroupOffsets offsets = producer.byGroup.computeIfAbsent(record.groupId(), id -> new GroupOffsets());
+        GroupOffsets offsets = producer.byGroup.computeIfAbsent(record.groupId(), id -> new GroupOffsets(id));
         byGroup.computeIfAbsent(record.groupId(), id -> new LinkedHashMap<>()).put(record.producerId(), offsets);
+        long before = bytes(offsets);
         size += offsets.put(record.topic(), record.topicId(), record.partition(), record.offset());
+        memory.add(record.groupId(), bytes(offsets) - before);
     }
 
     void apply(OffsetSettled record) {
         OfProducer producer = byProducer.get(record.producerId());
         GroupOffsets offsets = producer == null ? null : producer.byGroup.get(record.groupId());
+        long before = bytes(offsets);
         if (offsets == null || !offsets.remove(record.topic(), record.partition())) {
             return;
         }
         size--;
+        memory.add(record.groupId(), bytes(offsets) - before);
         if (offsets.isEmpty()) {
             producer.byGroup.remove(record.groupId());
             Map<Long, GroupOffsets> producers = byGroup.get(record.groupId());
@@ -56,6 +71,16 @@ final class PendingOffsets {
 
     int size() {
         return size;
+    }
+
+    /** Returns the memory that a pending offset would add; the metadata may be null. */
+    long growth(String groupId, long producerId, TopicImage topic, int partition, String metadata) {
+        GroupOffsets offsets = ofGroup(groupId).get(producerId);
+        return GroupOffsets.growth(offsets, groupId, topic, partition, metadata) + (offsets == null ? INDEX_BYTES : 0);
+    }
+
+    private static long bytes(GroupOffsets offsets) {
+        return offsets == null || offsets.isEmpty() ? 0 : INDEX_BYTES + offsets.bytes();
     }
 
     /** Groups that have some. */

@@ -20,4 +20,9 @@ public record RequestInfo(String clientId, String clientHost, short version, Top
     public RequestInfo(String clientId, String clientHost, short version) {
         this(clientId, clientHost, version, TopicAccess.ALL);
     }
+
+    /** Returns the principal that sent the request, or "" if it is unknown. */
+    public String user() {
+        return topics.principal();
+    }
 }

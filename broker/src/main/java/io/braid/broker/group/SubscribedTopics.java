@@ -16,10 +16,32 @@ final class SubscribedTopics {
     /** What a group has whose metadata is not that of Kafka's consumers: any topic might be in use. */
     private static final SubscribedTopics UNKNOWN = new SubscribedTopics(Optional.empty());
 
+    /** The estimated heap of a name in the set, without its characters. */
+    private static final int NAME_BYTES = 88;
+
     private final Optional<Set<String>> names;
+    private final long bytes;
 
     private SubscribedTopics(Optional<Set<String>> names) {
         this.names = names;
+        this.bytes = names.orElse(Set.of()).stream()
+                .mapToLong(name -> NAME_BYTES + name.length())
+                .sum();
+    }
+
+    /** Estimates the heap of the topics in a member's metadata, without parsing them. */
+    static long estimate(byte[] metadata) {
+        int header = Short.BYTES + Integer.BYTES; // the version and the number of topics
+        if (metadata.length < header) {
+            return 0;
+        }
+        int count = ByteBuffer.wrap(metadata).getInt(Short.BYTES);
+        boolean plausible = count >= 0 && count <= (metadata.length - header) / Short.BYTES;
+        return plausible ? (long) count * NAME_BYTES : 0;
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     static SubscribedTopics of(ClassicGroup group) {

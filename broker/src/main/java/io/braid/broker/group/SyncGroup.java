@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Reply;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,9 +14,9 @@ import org.apache.kafka.common.protocol.Errors;
  * SyncGroup: a member asks for its assignment, and the leader brings everyone's. With the leader's the generation is
  * written, and all who wait are answered.
  */
-final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupResponseData> {
+public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupResponseData> {
     /** Largest record of a group, members' metadata and assignments together; a segment takes no more in one batch. */
-    static final int MAX_GROUP_BYTES = 8 << 20;
+    public static final int MAX_GROUP_BYTES = 8 << 20;
 
     private final RequestInfo from;
 
@@ -88,15 +89,20 @@ final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupResponseD
             bytes += member.assignment().length
                     + member.metadata(group.protocol()).orElse(ClassicMember.NOTHING).length;
         }
-        if (bytes > MAX_GROUP_BYTES) {
+        ClassicGroupChanged record = group.record(turn.nowMs());
+        boolean tooLarge = bytes > MAX_GROUP_BYTES;
+        if (tooLarge || !turn.admits(groupId(), from.user(), group.growth(record), Growth.EXISTING)) {
             for (ClassicMember member : group.members()) {
-                group.rebalance().answerWaiting(turn, member, Errors.UNKNOWN_SERVER_ERROR);
+                member.assignment(ClassicMember.NOTHING);
+                group.rebalance()
+                        .answerWaiting(
+                                turn, member, tooLarge ? Errors.UNKNOWN_SERVER_ERROR : Errors.GROUP_MAX_SIZE_REACHED);
                 group.heard(member, turn.nowMs());
             }
             group.rebalance().prepare(turn);
             return;
         }
-        turn.write(group.record(turn.nowMs()));
+        turn.write(record);
         for (ClassicMember member : group.members()) {
             if (member.isSyncing()) {
                 group.heard(member, turn.nowMs());

@@ -2,7 +2,9 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.Computation;
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.image.ClusterImage;
@@ -62,6 +64,15 @@ public final class Turn {
 
     GroupState state() {
         return state;
+    }
+
+    public MemoryAccount memory() {
+        return state.memory();
+    }
+
+    /** Returns whether the user may add that much state to the group; see {@link MemoryAccount#admits}. */
+    public boolean admits(String groupId, String user, long moreBytes, Growth growth) {
+        return state.memory().admits(groupId, user, moreBytes, growth, nowMs);
     }
 
     /**

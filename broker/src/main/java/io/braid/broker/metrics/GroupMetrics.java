@@ -1,5 +1,6 @@
 package io.braid.broker.metrics;
 
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.group.GroupCensus;
 import io.braid.broker.group.GroupEvents;
 import io.micrometer.core.instrument.Counter;
@@ -18,6 +19,7 @@ public final class GroupMetrics implements GroupEvents {
     private final Timer loads;
     private final MultiGauge groups;
     private final MultiGauge lags;
+    private volatile CoordinatorMemory memory = new CoordinatorMemory(0, 0, false);
 
     GroupMetrics(Meters meters, MeterRegistry registry) {
         commits = meters.timer(Metric.GROUP_COMMIT_SECONDS);
@@ -26,6 +28,15 @@ public final class GroupMetrics implements GroupEvents {
         loads = meters.timer(Metric.GROUP_LOAD_SECONDS);
         groups = multi(registry, Metric.GROUPS);
         lags = multi(registry, Metric.GROUP_LAG);
+        meters.gauge(Metric.COORDINATOR_STATE, () -> memory.usedBytes());
+        meters.gauge(Metric.COORDINATOR_BUDGET, () -> memory.budgetBytes());
+        meters.gauge(Metric.COORDINATOR_UNLOADED, () -> memory.unloadedPartitions());
+        meters.counter(Metric.COORDINATOR_REJECTIONS, () -> (double) memory.rejections());
+    }
+
+    /** Reports the memory of the node's group and transaction coordinators from now on. */
+    public void watch(CoordinatorMemory coordinators) {
+        memory = coordinators;
     }
 
     @Override

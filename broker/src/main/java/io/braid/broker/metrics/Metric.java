@@ -201,6 +201,26 @@ enum Metric {
             Kind.TIMER,
             "s",
             "Loads of a partition of __consumer_offsets, after it came to be led."),
+    COORDINATOR_STATE(
+            "braid.coordinator.state.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "Estimated heap of the groups, offsets and transactional ids that this broker coordinates."),
+    COORDINATOR_BUDGET(
+            "braid.coordinator.budget.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "Limit on that estimate, from coordinator.state.max.heap.percent."),
+    COORDINATOR_REJECTIONS(
+            "braid.coordinator.rejections",
+            Kind.COUNTER,
+            "rejections",
+            "Offsets, members, assignments and transactional ids that were rejected for lack of coordinator memory."),
+    COORDINATOR_UNLOADED(
+            "braid.coordinator.unloaded",
+            Kind.GAUGE,
+            "partitions",
+            "Coordinator partitions that are unavailable because their state exceeds coordinator.load.max.heap.percent."),
     GROUP_LAG(
             "braid.groups.lag",
             Kind.GAUGE,

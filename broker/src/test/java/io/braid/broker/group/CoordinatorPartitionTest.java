@@ -3,7 +3,9 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.CoreDriver.Sent;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
@@ -13,6 +15,7 @@ import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.Uuid;
@@ -28,11 +31,14 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition's shell on a log in memory, whose thread is turned by hand. */
 class CoordinatorPartitionTest {
     private final CoreDriver world = CoreDriver.withoutDelay();
     private final MemoryLog log = new MemoryLog();
+    private CoordinatorMemory memory = CoordinatorMemory.unlimited();
     private final CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> shard = shard();
 
     @BeforeEach
@@ -192,7 +198,101 @@ class CoordinatorPartitionTest {
         assertThat(sent.error).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
     }
 
+    @Test
+    void stateBeyondTheCeilingStaysOnDiskAndLoadsWhenThereIsRoom() {
+        load();
+        for (int i = 0; i < 100; i++) {
+            commitNow("g" + i, 1);
+        }
+        long size = memory.usedBytes();
+        shard.close();
+        log.turn();
+        assertThat(memory.usedBytes()).isZero();
+        memory = new CoordinatorMemory(size / 4, 2 * size, false);
+        MemoryAccount otherPartition = memory.open();
+        otherPartition.add("other", size + size / 2);
+        CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> next = shard();
+        next.start();
+        log.turn();
+        pass(next, 60_000);
+
+        Sent<OffsetCommitResponseData> rejected = commitTo(next, "g1", 1);
+        log.turn();
+        assertThat(rejected.error).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(memory.unloadedPartitions()).isEqualTo(1);
+        assertThat(memory.usedBytes()).isEqualTo(otherPartition.bytes());
+
+        otherPartition.add("other", -otherPartition.bytes());
+        pass(next, 1000);
+        Sent<OffsetFetchResponseGroup> read = fetch(next, "g99");
+        log.turn();
+        assertThat(read.answer.topics()).hasSize(1);
+        assertThat(memory.unloadedPartitions()).isZero();
+        assertThat(memory.usedBytes()).isEqualTo(size);
+    }
+
+    @Test
+    void aFailedAppendReturnsTheMemoryOfTheDiscardedState() {
+        load();
+        commitNow("kept", 7);
+        long size = memory.usedBytes();
+        log.failsWith = Errors.NOT_ENOUGH_REPLICAS;
+        commit("lost", 8);
+        log.turn();
+        assertThat(memory.usedBytes()).isZero();
+        pass(shard, 1000);
+        assertThat(memory.usedBytes()).isEqualTo(size);
+    }
+
+    /** Otherwise a load would replay the deleted groups, and exceed the ceiling before it reaches their tombstones. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theLogIsShortenedAfterMostOfTheStateIsDeleted(int kept) {
+        load();
+        String name = "g".repeat(30_000);
+        for (int i = 0; i < 20; i++) {
+            commitNow(name + i, 1);
+        }
+        for (int i = kept; i < 20; i++) {
+            shard.submit(new DeleteGroup(name + i, new Sent<>()));
+        }
+        log.turn();
+        assertThat(log.nextOffset - log.startOffset).isEqualTo(kept);
+    }
+
+    @Test
+    void largeCommitsAreRetriedWhileTooManyRecordsWaitForTheirCommit() {
+        memory = new CoordinatorMemory(1 << 20, 1 << 20, false);
+        CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> small = shard();
+        small.start();
+        log.turn();
+        log.holdsBack = true;
+        OffsetCommitRequestData large = new OffsetCommitRequestData()
+                .setGroupId("g")
+                .setTopics(List.of(new OffsetCommitRequestTopic()
+                        .setName("t")
+                        .setPartitions(Collections.nCopies(8000, new OffsetCommitRequestPartition()))));
+        List<Sent<OffsetCommitResponseData>> sent = List.of(new Sent<>(), new Sent<>(), new Sent<>());
+        small.submit(new CommitOffsets(large, CoreDriver.from(9), world.config, topic -> true, sent.get(0)));
+        small.submit(new CommitOffsets(large, CoreDriver.from(9), world.config, topic -> true, sent.get(1)));
+        log.turn();
+        log.release();
+        small.submit(new CommitOffsets(large, CoreDriver.from(9), world.config, topic -> true, sent.get(2)));
+        log.turn();
+
+        assertThat(sent)
+                .extracting(one -> Errors.forCode(
+                        one.answer.topics().get(0).partitions().get(7999).errorCode()))
+                .containsExactly(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE);
+    }
+
     // ---- helpers
+
+    private void pass(CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> partition, long ms) {
+        log.nowMs += ms;
+        partition.poll(log.nowMs);
+        log.turn();
+    }
 
     private CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> shard() {
         return shard(world);
@@ -204,7 +304,8 @@ class CoordinatorPartitionTest {
                 "__consumer_offsets",
                 0,
                 log,
-                () -> new GroupCore(protocol, in.config, Uuid::randomUuid),
+                memory,
+                account -> new GroupCore(protocol, in.config, Uuid::randomUuid, account, count -> {}),
                 new RecordCodec(protocol, in::image),
                 in::image,
                 Runnable::run,

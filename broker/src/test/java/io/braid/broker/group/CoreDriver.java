@@ -3,6 +3,7 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Answer;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.broker.coordinator.Reply;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Uuid;
@@ -75,6 +77,10 @@ final class CoreDriver {
     final ServerAssignedProtocol consumerProtocol = new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT);
     final List<GroupRecord> log = new ArrayList<>();
     GroupConfig config;
+    /** Creates the node's memory for each restart. */
+    Supplier<CoordinatorMemory> memories = CoordinatorMemory::unlimited;
+
+    CoordinatorMemory memory;
     GroupCore core;
     long nowMs = 1_000_000;
     private long ids;
@@ -90,7 +96,8 @@ final class CoreDriver {
         controller.apply(new Command.CreateCluster("local", metadataVersion));
         controller.addBroker(1, "PLAINTEXT", "broker-1", 9092);
         this.codec = new RecordCodec(consumerProtocol, this::image);
-        core = newCore();
+        memory = memories.get();
+        core = newCore(memory);
         core.onLoaded(nowMs);
     }
 
@@ -126,7 +133,8 @@ final class CoreDriver {
 
     /** A new core from the log, as after a restart; whoever waited is not answered. */
     void restart() {
-        core = newCore();
+        memory = memories.get();
+        core = newCore(memory);
         for (GroupRecord record : log) {
             RecordLayout<GroupRecord> layout = codec.layout();
             core.apply(codec.read(layout.key(record), layout.value(record)));
@@ -142,7 +150,7 @@ final class CoreDriver {
     }
 
     GroupCore replayed() {
-        GroupCore other = newCore();
+        GroupCore other = newCore(CoordinatorMemory.unlimited());
         log.forEach(other::apply);
         return other;
     }
@@ -159,8 +167,8 @@ final class CoreDriver {
         decision.computations().forEach(computation -> take(core.decide(computation.compute(), image(), nowMs)));
     }
 
-    private GroupCore newCore() {
-        return new GroupCore(consumerProtocol, config, () -> new Uuid(0, ++ids));
+    GroupCore newCore(CoordinatorMemory in) {
+        return new GroupCore(consumerProtocol, config, () -> new Uuid(0, ++ids), in.open(), count -> {});
     }
 
     // ---- requests

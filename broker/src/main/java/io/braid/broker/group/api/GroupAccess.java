@@ -22,7 +22,8 @@ final class GroupAccess {
     }
 
     static RequestInfo info(Caller caller, short version) {
-        return new RequestInfo(caller.clientId(), host(caller), version);
+        TopicAccess all = new TopicAccess(caller.principal().toString(), TopicAccess.ALL.describes());
+        return new RequestInfo(caller.clientId(), host(caller), version, all);
     }
 
     /** The same of one that is to be given partitions. */

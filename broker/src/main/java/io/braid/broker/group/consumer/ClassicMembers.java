@@ -70,9 +70,6 @@ final class ClassicMembers {
             if (instanceId.isEmpty() && from.version() >= MEMBER_ID_FIRST) {
                 return joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
             }
-            if (present != null) {
-                present = replace(on, present, memberId);
-            }
         }
         MemberSubscription said = new MemberSubscription(
                 instanceId,
@@ -84,6 +81,12 @@ final class ClassicMembers {
                 "",
                 "",
                 Optional.of(new Classic(request.sessionTimeoutMs(), protocols)));
+        if (!on.admits(present, memberId, said, from.user())) {
+            return joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
+        }
+        if (present != null && request.memberId().isEmpty()) {
+            present = replace(on, present, memberId);
+        }
         if (isLastConsumer(group, present)) {
             on.write(new Subscribed(group.groupId(), memberId, said));
             ClassicConversion.downgrade(on);

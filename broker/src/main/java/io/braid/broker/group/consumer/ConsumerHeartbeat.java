@@ -1,5 +1,6 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
 import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
@@ -56,6 +57,16 @@ final class ConsumerHeartbeat {
                 .setErrorMessage(message);
     }
 
+    static ConsumerGroupHeartbeatResponseData outOfMemory() {
+        return refusal(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
+    }
+
+    /** Returns the size of the group that a joining member would create. */
+    static long bytesOfNewGroup(ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
+        return GroupFootprint.ofNewGroup(
+                request.groupId(), request.memberId(), merge(request, from, MemberSubscription.NONE));
+    }
+
     // ---- the three kinds
 
     private ConsumerGroupHeartbeatResponseData join() {
@@ -77,7 +88,10 @@ final class ConsumerHeartbeat {
                             + group.config().maxSize() + " members.");
         }
         PartitionSet owned = PartitionSet.EMPTY;
-        MemberSubscription said = merge(MemberSubscription.NONE);
+        MemberSubscription said = merge(request, from, MemberSubscription.NONE);
+        if (!on.admits(away != null ? away : present, memberId, said, from.user())) {
+            return outOfMemory();
+        }
         if (away != null && !away.memberId().equals(memberId)) {
             present = replace(away);
         } else if (present != null && present.epoch() == Member.LEFT_TO_RETURN) {
@@ -107,7 +121,15 @@ final class ConsumerHeartbeat {
                     "The consumer group member has epoch " + member.epoch() + ", not " + request.memberEpoch()
                             + ". The member must abandon all its partitions and rejoin.");
         }
-        MemberSubscription said = merge(member.subscription());
+        MemberSubscription said = merge(request, from, member.subscription());
+        if (!on.admits(member, memberId, said, from.user())) {
+            return outOfMemory();
+        }
+        if (group.pending().tooLarge.contains(said.regex())
+                && group.regexTopics(said.regex()).isEmpty()) {
+            on.refresh(); // resolves the expression again if the metadata has changed
+            return outOfMemory();
+        }
         boolean full = request.rebalanceTimeoutMs() >= 0
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
                 && owned != null;
@@ -233,7 +255,8 @@ final class ConsumerHeartbeat {
     }
 
     /** What the member says it is, as far as it says it; the same object if that is nothing new. */
-    private MemberSubscription merge(MemberSubscription known) {
+    private static MemberSubscription merge(
+            ConsumerGroupHeartbeatRequestData request, RequestInfo from, MemberSubscription known) {
         boolean nothing = request.instanceId() == null
                 && request.rackId() == null
                 && request.rebalanceTimeoutMs() < 0

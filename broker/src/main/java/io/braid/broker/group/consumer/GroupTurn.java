@@ -1,5 +1,6 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.Group;
 import io.braid.broker.group.Turn;
@@ -16,6 +17,9 @@ import java.util.Map;
 
 /** The steps that a turn takes in one group. Used in one turn, on the core's thread. */
 final class GroupTurn {
+    /** The wait before an assignment that did not fit in memory is computed again. */
+    private static final long RETRY_ASSIGNMENT_MS = 5000;
+
     private final ServerAssignedGroup group;
     private final Turn turn;
 
@@ -34,6 +38,21 @@ final class GroupTurn {
 
     void write(ConsumerGroupRecord record) {
         turn.write(record);
+    }
+
+    /** Returns whether there is memory for a member with this subscription in place of {@code before}, which is null for a new one. */
+    boolean admits(Member before, String memberId, MemberSubscription subscription, String user) {
+        group.pending().user = user;
+        if (before != null
+                && before.memberId().equals(memberId)
+                && before.subscription().equals(subscription)) {
+            return true;
+        }
+        return admits(group.footprint().growth(before, memberId, subscription), before != null);
+    }
+
+    private boolean admits(long moreBytes, boolean existing) {
+        return turn.admits(group.groupId(), group.pending().user, moreBytes, existing ? Growth.EXISTING : Growth.NEW);
     }
 
     // ---- metadata
@@ -82,7 +101,7 @@ final class GroupTurn {
         for (Map.Entry<String, RegexResolution.Topics> entry : topics.entrySet()) {
             String regex = entry.getKey();
             RegexResolution.Topics now = entry.getValue();
-            if (group.subscriptions().regexes().contains(regex)) {
+            if (group.subscriptions().regexes().contains(regex) && admitsMatches(regex, now)) {
                 for (Map.Entry<String, List<String>> reader : now.ofReaders().entrySet()) {
                     changed |= !reader.getValue().equals(group.regexTopics(regex, reader.getKey()));
                 }
@@ -102,6 +121,22 @@ final class GroupTurn {
         if (pending.imageVersion > image.version() || RegexResolution.isNeeded(group, image)) {
             resolveRegexes();
         }
+    }
+
+    /** Returns whether the matches fit in memory. If not, the expression keeps its previous topics until the metadata changes. */
+    private boolean admitsMatches(String regex, RegexResolution.Topics matches) {
+        List<String> before = group.regexTopics(regex);
+        long moreBytes = GroupFootprint.growthOfPattern(regex, before, matches.all());
+        if (admits(moreBytes, before != null && !before.isEmpty())) {
+            group.pending().tooLarge.remove(regex);
+            return true;
+        }
+        if (before == null) {
+            write(new RegexResolved(group.groupId(), regex, List.of()));
+        }
+        group.pending().tooLarge.add(regex);
+        group.pending().topicsOfReaders.remove(regex); // the next resolution scans all topics
+        return false;
     }
 
     // ---- epochs and targets
@@ -144,6 +179,14 @@ final class GroupTurn {
     }
 
     private void complete(AssignmentRun run, Map<String, PartitionSet> targets) {
+        long moreBytes = 0;
+        for (Map.Entry<String, PartitionSet> target : targets.entrySet()) {
+            moreBytes += GroupFootprint.of(target.getValue()) - GroupFootprint.of(group.target(target.getKey()));
+        }
+        if (!admits(group.footprint().growthOfTargets(moreBytes), true)) {
+            group.pending().assignedMs = turn.nowMs() + RETRY_ASSIGNMENT_MS;
+            return;
+        }
         for (AssignmentInput.Candidate candidate : run.input().members()) {
             Member member = group.member(candidate.memberId());
             if (member == null && !candidate.instanceId().isEmpty()) {

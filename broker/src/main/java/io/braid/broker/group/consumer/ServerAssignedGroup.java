@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -67,6 +69,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     private final Map<String, Tenure> tenures = new HashMap<>();
     private int unstableMembers;
     private Holdings holdings;
+    private final GroupFootprint footprint;
 
     // What does not outlive a restart.
     private final MemberClocks clocks = new MemberClocks();
@@ -76,6 +79,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     ServerAssignedGroup(String groupId, ConsumerGroupConfig config) {
         this.groupId = groupId;
         this.config = config;
+        this.footprint = new GroupFootprint(groupId, subscriptions);
     }
 
     /** What this group is up to on this broker. */
@@ -99,6 +103,12 @@ final class ServerAssignedGroup implements ConsumerGroup {
         boolean resolvedForAll;
         /** What each expression stands for to each principal that asks for it. */
         final Map<String, Map<String, List<String>>> topicsOfReaders = new HashMap<>();
+
+        /** Expressions whose latest matches did not fit in memory. */
+        final Set<String> tooLarge = new HashSet<>();
+
+        /** The principal that joined or sent a heartbeat last; it is charged for assignments and matches. */
+        String user = "";
     }
 
     // ---- what it is
@@ -155,6 +165,15 @@ final class ServerAssignedGroup implements ConsumerGroup {
     public boolean isSubscribedTo(Uuid topicId, String topicName) {
         return subscriptions.names().contains(topicName)
                 || regexTopics.values().stream().anyMatch(t -> Collections.binarySearch(t, topicName) >= 0);
+    }
+
+    @Override
+    public long bytes() {
+        return footprint.bytes();
+    }
+
+    GroupFootprint footprint() {
+        return footprint;
     }
 
     ConsumerGroupConfig config() {
@@ -333,11 +352,12 @@ final class ServerAssignedGroup implements ConsumerGroup {
                             reconciled.assigned(),
                             reconciled.pendingRevocation()));
         } else if (record instanceof Targeted targeted) {
-            targets.put(targeted.subject(), targeted.target());
+            footprint.onTarget(targets.put(targeted.subject(), targeted.target()), targeted.target());
         } else if (record instanceof TargetsComplete complete) {
             assignmentEpoch = complete.epoch();
         } else if (record instanceof RegexResolved resolved) {
-            regexTopics.put(resolved.subject(), resolved.topics());
+            List<String> before = regexTopics.put(resolved.subject(), resolved.topics());
+            footprint.onPattern(resolved.subject(), before, resolved.topics());
         } else if (record instanceof Removed removed) {
             apply(removed);
         }
@@ -358,10 +378,11 @@ final class ServerAssignedGroup implements ConsumerGroup {
                     put(before, Member.joining(subject, before.subscription()));
                 }
             }
-            case ConsumerRecord.TARGET -> targets.remove(subject);
+            case ConsumerRecord.TARGET -> footprint.onTarget(targets.remove(subject), null);
             case ConsumerRecord.TARGETS_COMPLETE -> assignmentEpoch = FIRST_EPOCH;
             default -> {
-                regexTopics.remove(subject);
+                footprint.onPattern(subject, regexTopics.remove(subject), null);
+                pending.tooLarge.remove(subject);
                 pending.topicsOfReaders.remove(subject);
             }
         }
@@ -370,6 +391,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     private void put(Member before, Member now) {
         MemberSubscription said = before == null ? MemberSubscription.NONE : before.subscription();
         subscriptions.replace(said, now == null ? MemberSubscription.NONE : now.subscription());
+        footprint.onMember(before, now);
         if (holdings != null) {
             holdings.replace(before, now);
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ConsumerGroup;
@@ -53,6 +54,12 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
         if (!(group instanceof ServerAssignedGroup)) {
             if (request.memberEpoch() != 0) {
                 return ConsumerHeartbeat.refusal(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
+            }
+            // Members of a classic group need up to three times their memory after the conversion.
+            long moreBytes = ConsumerHeartbeat.bytesOfNewGroup(request, from)
+                    + (group == null || group.isEmpty() ? 0 : 2 * group.bytes());
+            if (!turn.admits(groupId, from.user(), moreBytes, Growth.NEW)) {
+                return ConsumerHeartbeat.outOfMemory();
             }
             if (group instanceof ClassicGroup classic && !classic.isEmpty()) {
                 String why = ClassicConversion.whyNotUpgraded(classic, config);

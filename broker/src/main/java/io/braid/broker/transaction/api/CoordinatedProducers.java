@@ -30,7 +30,7 @@ public final class CoordinatedProducers implements TransactionalProducers {
                 ? Optional.empty()
                 : Optional.of(new Producer(request.producerId(), request.producerEpoch()));
         return transactions
-                .init(request.transactionalId(), request.transactionTimeoutMs(), as)
+                .init(request.transactionalId(), caller.principal().toString(), request.transactionTimeoutMs(), as)
                 .thenApply(producer -> new InitProducerIdResponseData()
                         .setProducerId(producer.id())
                         .setProducerEpoch(producer.epoch()));

@@ -44,7 +44,12 @@ record AddParticipants(
                 return;
             }
             if (!all) {
-                turn.write(key, state.with(participants, false, turn.nowMs()));
+                TransactionState next = state.with(participants, false, turn.nowMs());
+                if (!turn.admits(key, "", next)) {
+                    turn.answer(reply, Errors.POLICY_VIOLATION);
+                    return;
+                }
+                turn.write(key, next);
             }
             turn.answer(reply, Errors.NONE);
         }

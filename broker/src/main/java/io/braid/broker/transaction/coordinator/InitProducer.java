@@ -8,11 +8,17 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * InitProducerId: gives a transactional id to a producer, in an epoch that fences whoever had it. A transaction that is open is aborted first.
  *
+ * @param user the principal that sent the request
  * @param as what the producer was until now, when it goes on after an error (KIP-360)
  * @param freshId a new producer id, {@link #NOT_ASKED}, or -1 when none could be had
  */
 record InitProducer(
-        String key, int timeoutMs, Optional<ProducerIdentity> as, long freshId, Reply<ProducerIdentity> reply)
+        String key,
+        String user,
+        int timeoutMs,
+        Optional<ProducerIdentity> as,
+        long freshId,
+        Reply<ProducerIdentity> reply)
         implements TransactionRequest {
     static final long NOT_ASKED = -2;
 
@@ -35,8 +41,11 @@ record InitProducer(
         }
         Optional<TransactionState> known = turn.state(key);
         if (known.isEmpty()) {
-            if (hasFreshId(turn)) {
-                give(turn, TransactionState.created(freshId, timeoutMs, turn.nowMs()));
+            TransactionState created = TransactionState.created(freshId, timeoutMs, turn.nowMs());
+            if (!turn.admits(key, user, created)) {
+                turn.fail(reply, Errors.POLICY_VIOLATION);
+            } else if (hasFreshId(turn)) {
+                give(turn, created);
             }
         } else if (isFenced(known.get())) {
             turn.fail(reply, Errors.PRODUCER_FENCED);
@@ -91,7 +100,7 @@ record InitProducer(
     /** Whether there is a new producer id; if not, it was asked for, or the request is refused. */
     private boolean hasFreshId(TransactionTurn turn) {
         if (freshId == NOT_ASKED) {
-            turn.withProducerId(id -> new InitProducer(key, timeoutMs, as, id, reply));
+            turn.withProducerId(id -> new InitProducer(key, user, timeoutMs, as, id, reply));
         } else if (freshId < 0) {
             turn.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
         }

@@ -44,7 +44,12 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
                 return;
             }
             if (!known) {
-                turn.write(key(), state.with(List.of(join.participant()), true, turn.nowMs()));
+                TransactionState next = state.with(List.of(join.participant()), true, turn.nowMs());
+                if (!turn.admits(key(), "", next)) {
+                    turn.answer(reply, Joined.failed(Errors.POLICY_VIOLATION));
+                    return;
+                }
+                turn.write(key(), next);
             }
             turn.answer(reply, new Joined(Errors.NONE, turn.stamp(key())));
         }

@@ -81,11 +81,12 @@ public final class TransactionCoordinator {
     /**
      * Gives a transactional id to a producer, in an epoch that fences whoever had it.
      *
+     * @param user the principal that is charged for a new id
      * @param as who the producer was until now, if it goes on after an error
      */
-    public CompletableFuture<Producer> init(String transactionalId, int timeoutMs, Optional<Producer> as) {
+    public CompletableFuture<Producer> init(String transactionalId, String user, int timeoutMs, Optional<Producer> as) {
         return this.<ProducerIdentity>ask(reply -> new InitProducer(
-                        transactionalId, timeoutMs, as.map(Producer::identity), InitProducer.NOT_ASKED, reply))
+                        transactionalId, user, timeoutMs, as.map(Producer::identity), InitProducer.NOT_ASKED, reply))
                 .thenApply(Producer::of);
     }
 

@@ -4,6 +4,7 @@ import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorCore;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
@@ -25,14 +26,15 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     private final TransactionConfig config;
     private final Effects effects;
     private final LongSupplier stamps;
-    private final TransactionStates states = new TransactionStates();
+    private final TransactionStates states;
     private final Map<String, OpenTransaction> open = new HashMap<>();
     private final DeadlineHeap deadlines = new DeadlineHeap();
     private final IdExpiry expiry;
     private long lastMs;
 
     /** @param stamps each greater than all before, also of earlier coordinators of the partition */
-    TransactionCore(TransactionConfig config, Effects effects, LongSupplier stamps) {
+    TransactionCore(TransactionConfig config, Effects effects, LongSupplier stamps, MemoryAccount memory) {
+        this.states = new TransactionStates(memory);
         this.config = config;
         this.effects = effects;
         this.stamps = stamps;

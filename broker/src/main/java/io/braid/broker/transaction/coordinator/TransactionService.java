@@ -3,6 +3,7 @@ package io.braid.broker.transaction.coordinator;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.TransactionKeys;
 import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTimer;
@@ -63,6 +64,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             ProducerIds producerIds,
             CoordinatorTimer timer,
             Executor background,
+            CoordinatorMemory memory,
             TransactionEvents events) {}
 
     private final Node node;
@@ -85,7 +87,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
                     TOPIC,
                     p,
                     node.logs().apply(topic),
-                    () -> new TransactionCore(config, effects, stamps),
+                    node.memory(),
+                    account -> new TransactionCore(config, effects, stamps, account),
                     format,
                     metadata::image,
                     node.background(),

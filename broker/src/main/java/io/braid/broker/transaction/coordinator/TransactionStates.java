@@ -1,6 +1,8 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.CoordinatorState;
+import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.MemoryAccount;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,14 +13,48 @@ import java.util.function.Consumer;
 
 /** The transactional ids of one partition of {@code __transaction_state}. Owned by the core's thread. */
 final class TransactionStates implements CoordinatorState<TransactionRecord> {
+    /** The estimated heap of an id with an open transaction, so that a known id can always start one. */
+    private static final int ID_BYTES = 700;
+
+    /** The participants that {@link #ID_BYTES} covers. */
+    private static final int PREPAID_PARTICIPANTS = 64;
+
+    private static final int DEFERRED_MARKER_BYTES = 64;
+
     private final Map<String, TransactionState> byId = new HashMap<>();
+    private final MemoryAccount memory;
+
+    TransactionStates(MemoryAccount memory) {
+        this.memory = memory;
+    }
+
+    MemoryAccount memory() {
+        return memory;
+    }
 
     void apply(TransactionRecord record) {
-        if (record.state().isPresent()) {
-            byId.put(record.transactionalId(), record.state().get());
+        String id = record.transactionalId();
+        TransactionState now = record.state().orElse(null);
+        memory.add(id, growth(id, now));
+        if (now != null) {
+            byId.put(id, now);
         } else {
-            byId.remove(record.transactionalId());
+            byId.remove(id);
         }
+    }
+
+    /** Returns the memory that the id's next state would add; null stands for its removal. */
+    long growth(String transactionalId, TransactionState next) {
+        TransactionState known = byId.get(transactionalId);
+        long idBytes = known == null || next == null ? ID_BYTES + 3 * Footprint.of(transactionalId) : 0;
+        return (next == null ? 0 : idBytes + bytes(next)) - (known == null ? 0 : idBytes + bytes(known));
+    }
+
+    private static long bytes(TransactionState state) {
+        int participants =
+                state.participants().shards().length + state.participants().offsets().length;
+        return (long) Math.max(0, participants - PREPAID_PARTICIPANTS) * Integer.BYTES
+                + (long) state.deferred().size() * DEFERRED_MARKER_BYTES;
     }
 
     Optional<TransactionState> get(String transactionalId) {

@@ -1,6 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Answer;
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.ClusterImage;
@@ -47,6 +48,17 @@ final class TransactionTurn {
     /** The stamp of the transaction that is open or ending. */
     long stamp(String transactionalId) {
         return core.open(transactionalId).stamp();
+    }
+
+    /**
+     * Returns whether there is memory for the id's next state.
+     *
+     * @param user the principal, or "" if it is unknown
+     */
+    boolean admits(String transactionalId, String user, TransactionState next) {
+        TransactionStates states = core.state();
+        Growth growth = states.get(transactionalId).isPresent() ? Growth.EXISTING : Growth.NEW;
+        return states.memory().admits(transactionalId, user, states.growth(transactionalId, next), growth, nowMs);
     }
 
     /** Changes the state, and has it appended. */

@@ -2,10 +2,12 @@ package io.braid.broker.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.coordinator.TransactionDriver.Sent;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,7 +85,12 @@ class TransactionCoreTest {
     @Test
     void timeoutsAreAtMostWhatTheBrokerAllows() {
         Sent<ProducerIdentity> sent = driver.ask(reply -> new InitProducer(
-                "t", driver.config.maxTimeoutMs() + 1, java.util.Optional.empty(), InitProducer.NOT_ASKED, reply));
+                "t",
+                driver.user,
+                driver.config.maxTimeoutMs() + 1,
+                java.util.Optional.empty(),
+                InitProducer.NOT_ASKED,
+                reply));
         assertThat(sent.error).isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
     }
 
@@ -372,5 +379,32 @@ class TransactionCoreTest {
 
         assertThat(driver.end("t", old, false, true).error).isEqualTo(Errors.PRODUCER_FENCED);
         assertThat(driver.init("t", old).error).isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    @Test
+    void fullMemoryRejectsNewIdsButNotTransactionsOfKnownOnes() {
+        driver.memory = new CoordinatorMemory(20_000, 40_000, false);
+        driver.restart();
+        ProducerIdentity producer = driver.init("t").answer;
+        int ids = 0;
+        while (driver.init("id-" + ids).error == Errors.NONE) {
+            assertThat(++ids).isLessThan(100);
+        }
+        long full = driver.memory.usedBytes();
+
+        assertThat(driver.init("id-" + ids).error).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(full).isBetween(19_000L, 20_000L);
+        assertThat(driver.add("t", producer, 1, 2, 3)).isEqualTo(Errors.NONE);
+        assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.NONE);
+        driver.answerOrders();
+        ProducerIdentity next = driver.init("t").answer;
+        assertThat(driver.add("t", next, IntStream.range(0, 1000).toArray())).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(driver.memory.usedBytes()).isEqualTo(full);
+
+        driver.memory = new CoordinatorMemory(1000, 1000, false);
+        driver.restart();
+        assertThat(driver.memory.usedBytes()).as("replay ignores the budget").isEqualTo(full);
+        driver.pass(driver.config.idExpirationMs() + driver.config.expirationIntervalMs());
+        assertThat(driver.memory.usedBytes()).isZero();
     }
 }

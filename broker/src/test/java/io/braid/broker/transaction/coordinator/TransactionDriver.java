@@ -3,6 +3,7 @@ package io.braid.broker.transaction.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Answer;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Join;
@@ -51,6 +52,8 @@ final class TransactionDriver {
     final List<String> timedOut = new ArrayList<>();
     final TransactionConfig config = TransactionConfig.DEFAULT;
     final List<Effects.Order> deferred = new ArrayList<>();
+    CoordinatorMemory memory = CoordinatorMemory.unlimited();
+    String user = "User:ANONYMOUS";
     TransactionCore core;
     ClusterImage image = ClusterImage.EMPTY;
     long nowMs = 1_000_000;
@@ -99,7 +102,7 @@ final class TransactionDriver {
     }
 
     private TransactionCore newCore() {
-        return new TransactionCore(config, effects, () -> ++stamps);
+        return new TransactionCore(config, effects, () -> ++stamps, memory.open());
     }
 
     /** A new coordinator from the log; whoever waited at the old one hears of it. */
@@ -141,11 +144,11 @@ final class TransactionDriver {
     // ---- requests
 
     Sent<ProducerIdentity> init(String id) {
-        return ask(reply -> new InitProducer(id, TIMEOUT_MS, Optional.empty(), InitProducer.NOT_ASKED, reply));
+        return ask(reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.empty(), InitProducer.NOT_ASKED, reply));
     }
 
     Sent<ProducerIdentity> init(String id, ProducerIdentity as) {
-        return ask(reply -> new InitProducer(id, TIMEOUT_MS, Optional.of(as), InitProducer.NOT_ASKED, reply));
+        return ask(reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.of(as), InitProducer.NOT_ASKED, reply));
     }
 
     Errors add(String id, ProducerIdentity producer, int... shards) {

@@ -1,0 +1,180 @@
+package io.braid.broker.coordinator;
+
+import io.braid.broker.config.AccessKeys;
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.CoordinatorKeys;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The memory budget that all coordinator partitions of a node share. Each partition reports to it through a {@link MemoryAccount}.
+ * Thread-safe.
+ *
+ * <ul>
+ *   <li>Below the reserve, which is the last part of the budget, any request may add state.
+ *   <li>Within the reserve, each user may add one allowance. The log does not store owners, so only this growth is attributed to
+ *       users, in memory, until the reserve is free again.
+ *   <li>Beyond the budget, only {@link Growth#EXISTING} state may grow, within a second allowance.
+ *   <li>Nothing grows beyond the ceiling, and partitions stop loading there.
+ * </ul>
+ */
+public final class CoordinatorMemory {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorMemory.class);
+
+    /** The size of the reserve, in percent of the budget. */
+    public static final int RESERVE_PERCENT = 20;
+
+    /** The state that one user may add within the reserve, in percent of the budget. */
+    public static final int ALLOWANCE_PERCENT = 2;
+
+    /** The limit on records that wait for their commit, in percent of the budget. */
+    public static final int QUEUE_PERCENT = 25;
+
+    private static final long LOG_INTERVAL_MS = 10_000;
+    private static final int LOGGED_KEY_LENGTH = 100;
+    private static final String ANONYMOUS = KafkaPrincipal.ANONYMOUS.toString();
+
+    /** The reason for which a request needs memory. */
+    public enum Growth {
+        /** A new group, member, offset or transactional id. */
+        NEW,
+        /** The normal work of an admitted client, such as a rebalance or a transaction. */
+        EXISTING
+    }
+
+    /** The state that a user has added since the reserve was last free. */
+    static final class Share {
+        final String user;
+        final AtomicLong bytes = new AtomicLong();
+
+        private Share(String user) {
+            this.user = user;
+        }
+    }
+
+    private final long budget;
+    private final long ceiling;
+    private final boolean limitsAnonymous;
+    private final Map<String, Share> shares = new ConcurrentHashMap<>();
+    private final AtomicLong rejections = new AtomicLong();
+    private final AtomicLong nextLogMs = new AtomicLong(Long.MIN_VALUE);
+
+    // The sums over all accounts. A partition that is still loading may be dropped again, so it does not use up the
+    // budget.
+    final AtomicLong active = new AtomicLong();
+    final AtomicLong loading = new AtomicLong();
+    final AtomicLong queued = new AtomicLong();
+    final AtomicInteger unloaded = new AtomicInteger();
+
+    /** @param limitsAnonymous false if the cluster has no authorizer, where ANONYMOUS stands for all clients */
+    public CoordinatorMemory(long budgetBytes, long ceilingBytes, boolean limitsAnonymous) {
+        this.budget = budgetBytes;
+        this.ceiling = Math.max(budgetBytes, ceilingBytes);
+        this.limitsAnonymous = limitsAnonymous;
+    }
+
+    /** Creates the budget of a node from its settings. */
+    public static CoordinatorMemory of(ConfigValues values, long heapBytes) {
+        return new CoordinatorMemory(
+                heapBytes / 100 * values.get(CoordinatorKeys.STATE_MAX_HEAP_PERCENT),
+                heapBytes / 100 * values.get(CoordinatorKeys.LOAD_MAX_HEAP_PERCENT),
+                !values.get(AccessKeys.AUTHORIZER).isEmpty());
+    }
+
+    /** Creates a budget that rejects nothing. */
+    public static CoordinatorMemory unlimited() {
+        return new CoordinatorMemory(Long.MAX_VALUE / 100, Long.MAX_VALUE / 100, false);
+    }
+
+    /** Creates an empty account. */
+    public MemoryAccount open() {
+        return new MemoryAccount(this);
+    }
+
+    public long budgetBytes() {
+        return budget;
+    }
+
+    public long ceilingBytes() {
+        return ceiling;
+    }
+
+    /** Returns the estimated size of all state, including partitions that are loading. */
+    public long usedBytes() {
+        return active.get() + loading.get();
+    }
+
+    /** Returns the number of partitions that are unavailable because their state does not fit under the ceiling. */
+    public int unloadedPartitions() {
+        return unloaded.get();
+    }
+
+    /** Returns how often growth was rejected. */
+    public long rejections() {
+        return rejections.get();
+    }
+
+    /** Returns whether the state has reached the reserve. */
+    public boolean isNearlyFull() {
+        return active.get() > reserveStart();
+    }
+
+    /** Returns whether the user may add that much without being charged for it. */
+    boolean isFree(String user, long bytes) {
+        long used = active.get();
+        if (used <= reserveStart() && !shares.isEmpty()) {
+            shares.clear();
+        }
+        boolean exempt = !limitsAnonymous && user.equals(ANONYMOUS);
+        return used + bytes <= (exempt ? budget : reserveStart());
+    }
+
+    /** Returns whether growth that is not free fits both the node's limit and the user's allowance. */
+    boolean fits(String user, long bytes, Growth growth) {
+        Share share = shares.get(user);
+        long charged = bytes + (share == null ? 0 : share.bytes.get());
+        long allowance = budget * ALLOWANCE_PERCENT / 100;
+        return growth == Growth.NEW
+                ? active.get() + bytes <= budget && charged <= allowance
+                : active.get() + bytes <= ceiling && charged <= 2 * allowance;
+    }
+
+    Share share(String user) {
+        return shares.computeIfAbsent(user, Share::new);
+    }
+
+    /** Returns false for a share from before the reserve was last free. */
+    boolean isCurrent(Share share) {
+        return share.equals(shares.get(share.user));
+    }
+
+    long queueLimitBytes() {
+        return budget * QUEUE_PERCENT / 100;
+    }
+
+    void onRejected(String key, String user, long bytes, long nowMs) {
+        long count = rejections.incrementAndGet();
+        long dueMs = nextLogMs.get();
+        if (nowMs >= dueMs && nextLogMs.compareAndSet(dueMs, nowMs + LOG_INTERVAL_MS)) {
+            LOG.warn(
+                    "event=coordinator_memory_exhausted id={} user={} requested_bytes={} used_bytes={} budget_bytes={}"
+                            + " rejections={} action=\"delete unused groups, or raise the heap or {}\"",
+                    key.substring(0, Math.min(key.length(), LOGGED_KEY_LENGTH)),
+                    user,
+                    bytes,
+                    active.get(),
+                    budget,
+                    count,
+                    CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name());
+        }
+    }
+
+    private long reserveStart() {
+        return budget - budget * RESERVE_PERCENT / 100;
+    }
+}

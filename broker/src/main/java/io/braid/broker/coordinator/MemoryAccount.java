@@ -1,0 +1,169 @@
+package io.braid.broker.coordinator;
+
+import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
+import io.braid.broker.coordinator.CoordinatorMemory.Share;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The part of the node's {@link CoordinatorMemory} that one core uses. A request calls {@link #admits} before it adds state; the
+ * state calls {@link #add} for every change, including replay, which is never rejected. Owned by the core's thread.
+ */
+public final class MemoryAccount {
+    /** The message for responses that have room for one. */
+    public static final String EXHAUSTED =
+            "The coordinator has no memory for more group state. Delete unused groups, or raise the"
+                    + " broker's heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
+
+    /** A partition smaller than this fraction of the ceiling always loads. */
+    private static final int ALWAYS_LOADS = 1024;
+
+    /** The growth of one group or transactional id that counts against a user's allowance. */
+    private static final class Charge {
+        final Share share;
+        long bytes;
+
+        Charge(Share share) {
+            this.share = share;
+        }
+    }
+
+    private final CoordinatorMemory memory;
+
+    /** Empty until the node reaches the reserve. */
+    private final Map<String, Charge> charges = new HashMap<>();
+
+    private long bytes;
+    private long peakBytes;
+    private long queuedBytes;
+    private boolean loading;
+
+    // The last request that was admitted against an allowance. Its charge is created when its key actually grows.
+    private String admittedKey;
+    private Share admittedShare;
+
+    MemoryAccount(CoordinatorMemory memory) {
+        this.memory = memory;
+    }
+
+    /** Returns the estimated size of the core's state. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns a size that no state can grow beyond. */
+    public long ceilingBytes() {
+        return memory.ceilingBytes();
+    }
+
+    /**
+     * Returns whether a request may add state, and reports a rejection. A request that adds nothing always passes. All growth of one
+     * key is charged to the first user who was charged for it.
+     *
+     * @param key the group id or transactional id
+     * @param user the principal, or "" if it is unknown
+     */
+    public boolean admits(String key, String user, long moreBytes, Growth growth, long nowMs) {
+        if (moreBytes <= 0) {
+            return true;
+        }
+        admittedKey = null;
+        if (memory.isFree(user, moreBytes)) {
+            return true;
+        }
+        Charge charge = charges.get(key);
+        if (charge != null && !memory.isCurrent(charge.share)) {
+            charges.remove(key);
+            charge = null;
+        }
+        String payer = charge == null ? user : charge.share.user;
+        if (!memory.fits(payer, moreBytes, growth)) {
+            memory.onRejected(key, payer, moreBytes, nowMs);
+            return false;
+        }
+        admittedKey = key;
+        admittedShare = memory.share(payer);
+        return true;
+    }
+
+    /** Records that the state of a key grew, or shrank if the number is negative. */
+    public void add(String key, long moreBytes) {
+        if (moreBytes == 0) {
+            return;
+        }
+        bytes += moreBytes;
+        peakBytes = Math.max(peakBytes, bytes);
+        (loading ? memory.loading : memory.active).addAndGet(moreBytes);
+        Charge charge = key.equals(admittedKey)
+                ? charges.computeIfAbsent(key, any -> new Charge(admittedShare))
+                : charges.get(key);
+        if (charge != null) {
+            long change = Math.max(moreBytes, -charge.bytes);
+            charge.bytes += change;
+            charge.share.bytes.addAndGet(change);
+            if (charge.bytes == 0) {
+                charges.remove(key);
+            }
+        }
+    }
+
+    // ---- records that wait for their commit
+
+    /** Returns whether the node's coordinators hold more uncommitted records than their limit. */
+    public boolean isQueueFull() {
+        return memory.queued.get() > memory.queueLimitBytes();
+    }
+
+    /** Returns whether one request may queue that many bytes, and reports a rejection. */
+    public boolean mayQueue(String key, String user, long recordBytes, long nowMs) {
+        boolean fits = recordBytes <= memory.queueLimitBytes();
+        if (!fits) {
+            memory.onRejected(key, user, recordBytes, nowMs);
+        }
+        return fits;
+    }
+
+    void setQueued(long recordBytes) {
+        if (recordBytes != queuedBytes) {
+            memory.queued.addAndGet(recordBytes - queuedBytes);
+            queuedBytes = recordBytes;
+        }
+    }
+
+    // ---- life cycle
+
+    /** Marks a new account as that of a partition that is loading. */
+    void beginLoad() {
+        loading = true;
+    }
+
+    /** Returns whether the partition must stop loading. */
+    boolean exceedsCeiling() {
+        return memory.usedBytes() > memory.ceilingBytes() && bytes > memory.ceilingBytes() / ALWAYS_LOADS;
+    }
+
+    void endLoad() {
+        loading = false;
+        memory.loading.addAndGet(-bytes);
+        memory.active.addAndGet(bytes);
+    }
+
+    /** Returns true once after the state has lost half of its peak size, and at least {@code minBytes}. */
+    boolean takeShrunk(long minBytes) {
+        boolean shrunk = peakBytes - bytes > Math.max(bytes, minBytes);
+        if (shrunk) {
+            peakBytes = bytes;
+        }
+        return shrunk;
+    }
+
+    /** Returns all memory to the node, because the core is discarded. */
+    void close() {
+        (loading ? memory.loading : memory.active).addAndGet(-bytes);
+        bytes = 0;
+        setQueued(0);
+        charges.values().forEach(charge -> charge.share.bytes.addAndGet(-charge.bytes));
+        charges.clear();
+    }
+}

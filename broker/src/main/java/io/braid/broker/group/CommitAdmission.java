@@ -1,0 +1,63 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
+import io.braid.broker.coordinator.Footprint;
+import io.braid.image.TopicImage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides, offset by offset, whether the coordinator has memory for an offset commit. Used for one request. */
+final class CommitAdmission {
+    /** A request may write this much even while the queue of uncommitted records is full. */
+    private static final int SMALL_REQUEST_BYTES = 64 << 10;
+
+    private static final int RECORD_BYTES = 64;
+
+    private final Turn turn;
+    private final String groupId;
+    private final String user;
+
+    private long recordBytes;
+    private long repeatedNameBytes;
+
+    CommitAdmission(Turn turn, String groupId, String user) {
+        this.turn = turn;
+        this.groupId = groupId;
+        this.user = user;
+    }
+
+    /** Checks an offset outside a transaction; the metadata may be null. */
+    Errors check(TopicImage topic, int partition, String metadata) {
+        GroupOffsets offsets = turn.state().offsets(groupId);
+        return check(topic, partition, metadata, GroupOffsets.growth(offsets, groupId, topic, partition, metadata));
+    }
+
+    /** Checks an offset in a transaction of that producer. */
+    Errors checkPending(long producerId, TopicImage topic, int partition, String metadata) {
+        return check(
+                topic,
+                partition,
+                metadata,
+                turn.state().pending().growth(groupId, producerId, topic, partition, metadata));
+    }
+
+    private Errors check(TopicImage topic, int partition, String metadata, long moreBytes) {
+        // Every record repeats the group id and the topic name, so a small request can produce huge batches.
+        int names = groupId.length() + topic.name().length();
+        recordBytes += RECORD_BYTES + names + (metadata == null ? 0 : metadata.length());
+        repeatedNameBytes += Footprint.ofRepeatedNames(names);
+        if (!turn.memory().mayQueue(groupId, user, repeatedNameBytes, turn.nowMs())) {
+            return Errors.INVALID_COMMIT_OFFSET_SIZE;
+        }
+        if (recordBytes > SMALL_REQUEST_BYTES && turn.memory().isQueueFull()) {
+            return Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        }
+        if (moreBytes <= 0) {
+            return Errors.NONE;
+        }
+        GroupOffsets committed = turn.state().offsets(groupId);
+        boolean known = committed != null && committed.get(topic.name(), topic.id(), partition) != null;
+        return turn.admits(groupId, user, moreBytes, known ? Growth.EXISTING : Growth.NEW)
+                ? Errors.NONE
+                : Errors.INVALID_COMMIT_OFFSET_SIZE;
+    }
+}
