@@ -59,7 +59,7 @@ final class AlterUserScramCredentialsHandler
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(response(results));
         }
-        return metadata.submit(ScramUsers.alter(changes)).thenApply(result -> {
+        return metadata.submit(ScramUsers.alter(image, changes)).thenApply(result -> {
             List<CommandResult.Item> items = result.ok() ? result.items() : List.of();
             int next = 0;
             for (String user : changes.keySet()) {
@@ -139,10 +139,10 @@ final class AlterUserScramCredentialsHandler
         if (upsertion.iterations() < mechanism.minIterations()) {
             throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
         }
-        if (upsertion.iterations() > mechanism.maxIterations()) {
-            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, "Too many iterations");
-        }
         try {
+            SaslLimits.checkUser(upsertion.name());
+            SaslLimits.require("the length of the salt in bytes", upsertion.salt().length, SaslLimits.MAX_SALT_BYTES);
+            SaslLimits.require("the number of iterations", upsertion.iterations(), SaslLimits.MAX_ITERATIONS);
             ScramFormatter formatter = new ScramFormatter(mechanism);
             return Map.entry(
                     mechanism,
@@ -151,7 +151,7 @@ final class AlterUserScramCredentialsHandler
                             formatter.storedKey(formatter.clientKey(upsertion.saltedPassword())),
                             formatter.serverKey(upsertion.saltedPassword()),
                             upsertion.iterations())));
-        } catch (GeneralSecurityException | IllegalArgumentException e) { // such as an empty key
+        } catch (ExplainedFailureException | GeneralSecurityException | IllegalArgumentException e) {
             throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, String.valueOf(e.getMessage()));
         }
     }

@@ -1,14 +1,13 @@
 package io.braid.broker.login;
 
-import java.math.BigInteger;
+import io.braid.image.ClusterImage;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -25,28 +24,20 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  * as much work, so that nobody learns names here. Belongs to one login.
  */
 final class Credentials implements AuthenticateCallbackHandler {
-    /** For users who do not exist: a salt that stays the same, as that of a real one does. */
-    private static final byte[] SECRET = new SecureRandom().generateSeed(32);
-
-    /** What Kafka's tools choose. */
-    private static final int USUAL_ITERATIONS = 4096;
-
     private static final String USER_OPTION = "user_";
 
-    private final BiFunction<String, ScramMechanism, Optional<ScramCredential>> users;
+    private final Supplier<ClusterImage> image;
     private final ScramMechanism mechanism;
     private final Map<String, ?> options;
-    private String user = "";
+    private volatile String user = "";
+    private volatile BooleanSupplier unchanged = () -> true;
 
     /**
-     * @param mechanism of the login; PLAIN tries those that a user has
+     * @param mechanism of the login; PLAIN uses the one that was set last
      * @param options those of the JAAS configuration, where {@code user_NAME} is a password for PLAIN
      */
-    Credentials(
-            BiFunction<String, ScramMechanism, Optional<ScramCredential>> users,
-            ScramMechanism mechanism,
-            Map<String, ?> options) {
-        this.users = users;
+    Credentials(Supplier<ClusterImage> image, ScramMechanism mechanism, Map<String, ?> options) {
+        this.image = image;
         this.mechanism = mechanism;
         this.options = options;
     }
@@ -54,6 +45,11 @@ final class Credentials implements AuthenticateCallbackHandler {
     /** Who tries to log in; "" as long as that is not known. */
     String user() {
         return user;
+    }
+
+    /** Returns whether the user still has the credentials that this login was checked against. */
+    boolean unchanged() {
+        return unchanged.getAsBoolean();
     }
 
     @Override
@@ -64,10 +60,12 @@ final class Credentials implements AuthenticateCallbackHandler {
         for (Callback callback : callbacks) {
             if (callback instanceof NameCallback name) {
                 user = name.getDefaultName();
+                SaslLimits.checkUser(user);
+                unchanged = ScramUsers.unchanged(image, user);
             } else if (callback instanceof PlainAuthenticateCallback plain) {
                 plain.authenticated(isRight(plain.password()));
             } else if (callback instanceof ScramCredentialCallback scram) {
-                scram.scramCredential(users.apply(user, mechanism).orElseGet(() -> pretended(mechanism)));
+                scram.scramCredential(credential(image.get(), mechanism));
             } else {
                 throw new UnsupportedCallbackException(callback);
             }
@@ -82,13 +80,15 @@ final class Credentials implements AuthenticateCallbackHandler {
         if (options.get(USER_OPTION + user) instanceof String expected) {
             return MessageDigest.isEqual(given, expected.getBytes(StandardCharsets.UTF_8));
         }
-        for (ScramMechanism known : ScramMechanism.values()) {
-            Optional<ScramCredential> credential = users.apply(user, known);
-            if (credential.isPresent()) {
-                return fits(password, known, credential.get());
-            }
-        }
-        return fits(password, ScramMechanism.SCRAM_SHA_256, pretended(ScramMechanism.SCRAM_SHA_256));
+        ClusterImage current = image.get();
+        ScramMechanism latest = ScramUsers.latest(current, user);
+        return fits(password, latest, credential(current, latest));
+    }
+
+    private ScramCredential credential(ClusterImage current, ScramMechanism wanted) {
+        // Both are computed for every user, so that the response time does not show which one applies.
+        ScramCredential decoy = DecoyCredentials.of(current, user, wanted);
+        return ScramUsers.credential(current, user, wanted).orElse(decoy);
     }
 
     private static boolean fits(char[] password, ScramMechanism mechanism, ScramCredential credential) {
@@ -96,21 +96,6 @@ final class Credentials implements AuthenticateCallbackHandler {
             ScramFormatter formatter = new ScramFormatter(mechanism);
             byte[] salted = formatter.saltedPassword(new String(password), credential.salt(), credential.iterations());
             return MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JVM has these algorithms
-        }
-    }
-
-    private ScramCredential pretended(ScramMechanism like) {
-        try {
-            ScramFormatter formatter = new ScramFormatter(like);
-            byte[] hash = formatter.hmac(SECRET, user.getBytes(StandardCharsets.UTF_8));
-            // The salts that Kafka's clients make are 130 bits as text.
-            String salt = new BigInteger(1, hash)
-                    .shiftRight(hash.length * Byte.SIZE - 130)
-                    .toString(Character.MAX_RADIX);
-            byte[] key = formatter.hmac(SECRET, hash);
-            return new ScramCredential(ScramFormatter.toBytes(salt), key, key, USUAL_ITERATIONS);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e); // every JVM has these algorithms
         }

@@ -66,7 +66,7 @@ public final class InitialUsers {
     public Optional<Command> missing(ClusterImage image) {
         return users.isEmpty() || !ScramUsers.all(image).isEmpty()
                 ? Optional.empty()
-                : Optional.of(ScramUsers.alter(users));
+                : Optional.of(ScramUsers.alter(image, users));
     }
 
     private static Map<ScramMechanism, Optional<ScramCredential>> credentials(String file, String user, String text)

@@ -4,6 +4,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import java.util.Optional;
 import javax.security.sasl.SaslException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 
@@ -12,6 +13,7 @@ final class Login {
     private final String mechanism;
     private final ListenerLogins.Attempt attempt;
     private final Optional<String> before;
+    private boolean failed;
 
     /** @param before the mechanism of the last login, if the client is logged in */
     Login(String mechanism, ListenerLogins.Attempt attempt, Optional<String> before) {
@@ -34,13 +36,34 @@ final class Login {
      *
      * @return the answer
      * @throws SaslException the client is not who it says, or breaks the rules of the mechanism
+     * @throws KeysPendingException if the same message must be evaluated again later
      */
     synchronized byte[] evaluate(byte[] token) throws SaslException {
         if (before.isPresent() && !before.get().equals(mechanism)) {
             throw new SaslException("the client logged in by " + before.get() + " before, and comes again by another");
         }
-        byte[] answer = attempt.server().evaluateResponse(token);
-        return answer == null ? new byte[0] : answer;
+        if (failed || isComplete()) { // or a client could change its principal without a new handshake
+            throw new SaslException("the client sent a message after the end of the authentication");
+        }
+        failed = true;
+        try {
+            SaslLimits.checkMessage(mechanism, token);
+            byte[] answer = attempt.server().evaluateResponse(token);
+            failed = false;
+            return answer == null ? new byte[0] : answer;
+        } catch (KeysPendingException e) {
+            failed = false;
+            throw e;
+        } catch (AuthenticationException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) { // parsers in libraries, on malformed input
+            throw new SaslException("malformed message: " + e, e);
+        }
+    }
+
+    /** Returns whether the user still has the credentials that this login was checked against. */
+    boolean credentialsUnchanged() {
+        return attempt.unchanged().getAsBoolean();
     }
 
     synchronized boolean isComplete() {
@@ -51,6 +74,7 @@ final class Login {
     synchronized Principal principal(ConnectionState connection) {
         Principal principal =
                 new Principal(Principal.ANONYMOUS.type(), attempt.server().getAuthorizationID());
+        SaslLimits.checkUser(principal.name());
         if (before.isPresent() && !connection.principal().equals(principal)) {
             throw new SaslAuthenticationException("the client was " + connection.principal() + " before");
         }

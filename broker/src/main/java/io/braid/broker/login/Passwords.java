@@ -1,5 +1,6 @@
 package io.braid.broker.login;
 
+import io.braid.broker.login.FailedLogins.Source;
 import io.braid.broker.security.Identity;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
@@ -11,112 +12,145 @@ import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import javax.security.sasl.SaslException;
-import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks names and passwords that come without a connection of their own: those of PLAIN and SCRAM, with the same delays after wrong ones. A right one is
- * known for a while, since a hash that is made to be slow would be made for each request. Thread-safe.
+ * Checks the passwords of HTTP requests, with the same users and delays as PLAIN. Hashing is slow by design, so a correct
+ * password is cached until the credentials of its user change. Thread-safe.
  */
 public final class Passwords {
     private static final Logger LOG = LoggerFactory.getLogger(Passwords.class);
     private static final String HMAC = "HmacSHA256";
-    private static final int MAX_KNOWN = 1000;
+    private static final int MAX_CACHED = 1000;
 
-    private final Supplier<SaslServer> plain;
     private final Supplier<ClusterImage> image;
+    private final Map<String, ?> jaasOptions;
     private final FailedLogins failures;
-    private final Executor checkers;
+    private final LoginQueue queue;
     private final byte[] secret = new SecureRandom().generateSeed(32);
-    private final Map<ByteBuffer, Identity> known = new LinkedHashMap<>() { // guarded by itself
+    /** The number of checks in the queue. */
+    private final Map<Source, Integer> queued = new ConcurrentHashMap<>();
+
+    private final Map<ByteBuffer, Identity> cache = new LinkedHashMap<>(16, 0.75f, true) { // guarded by itself
                 private static final long serialVersionUID = 1L;
 
                 @Override
                 protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Identity> eldest) {
-                    return size() > MAX_KNOWN;
+                    return size() > MAX_CACHED;
                 }
             };
 
-    /**
-     * Made once for a node.
-     *
-     * @param plain makes the server of one login by PLAIN
-     * @param checkers may refuse
-     */
-    Passwords(Supplier<SaslServer> plain, Supplier<ClusterImage> image, FailedLogins failures, Executor checkers) {
+    /** @param jaasOptions the options of PLAIN, which may define additional users */
+    Passwords(Supplier<ClusterImage> image, Map<String, ?> jaasOptions, FailedLogins failures, LoginQueue queue) {
         this.image = image;
-        this.plain = plain;
+        this.jaasOptions = jaasOptions;
         this.failures = failures;
-        this.checkers = checkers;
+        this.queue = queue;
     }
 
-    /** Who that is; empty for whoever is not let in, after a delay. Completes on any thread. */
+    /**
+     * Returns the user, or empty after a delay if the name or password is wrong. Completes on any thread; exceptionally if
+     * too many logins are waiting or have failed.
+     */
     public CompletableFuture<Optional<Identity>> check(String user, String password, InetAddress from) {
-        ByteBuffer hash = hash(user, password);
-        Identity identity =
-                new Identity(new Principal(Principal.ANONYMOUS.type(), user), ScramUsers.unchanged(image, user));
-        if (isKnown(hash)) {
-            return CompletableFuture.completedFuture(Optional.of(identity));
+        Source source = Source.of(from, user);
+        byte[] message = ('\0' + user + '\0' + password).getBytes(StandardCharsets.UTF_8);
+        ByteBuffer hash = hash(message);
+        // A cache hit must not overtake earlier guesses, or a client could guess at the speed of the cache.
+        if (!queued.containsKey(source) && !failures.isDelayed(source, System.nanoTime())) {
+            Optional<Identity> cached = cached(hash);
+            if (cached.isPresent()) {
+                return CompletableFuture.completedFuture(cached);
+            }
         }
-        return CompletableFuture.completedFuture(hash)
-                .thenComposeAsync(
-                        wanted -> {
-                            boolean right = isRight(user, password, from);
-                            if (right) {
-                                synchronized (known) {
-                                    known.put(wanted, identity);
-                                }
-                            }
-                            Optional<Identity> answer = right ? Optional.of(identity) : Optional.empty();
-                            long delayNs = failures.delayNs(from, user, right, System.nanoTime());
-                            return delayNs <= 0
-                                    ? CompletableFuture.completedFuture(answer)
-                                    : CompletableFuture.completedFuture(answer)
-                                            .thenApplyAsync(
-                                                    done -> done,
-                                                    CompletableFuture.delayedExecutor(delayNs, TimeUnit.NANOSECONDS));
-                        },
-                        checkers);
-    }
-
-    private boolean isKnown(ByteBuffer hash) {
-        synchronized (known) {
-            Identity identity = known.get(hash);
-            return identity != null && identity.valid().getAsBoolean();
-        }
-    }
-
-    private boolean isRight(String user, String password, InetAddress from) {
+        CompletableFuture<Optional<Identity>> result = new CompletableFuture<>();
+        queued.merge(source, 1, Integer::sum);
         try {
-            SaslServer server = plain.get();
-            server.evaluateResponse(('\0' + user + '\0' + password).getBytes(StandardCharsets.UTF_8));
-            return server.isComplete();
-        } catch (SaslException | SaslAuthenticationException e) {
+            queue.submit(from, message.length, () -> {
+                try {
+                    long startNs = System.nanoTime();
+                    respond(source, cached(hash).or(() -> verify(user, message, hash, from)), startNs, result);
+                } catch (RuntimeException e) {
+                    result.completeExceptionally(e);
+                } finally {
+                    dequeue(source);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The rejection reveals a cache miss, so it counts as a guess.
+            var unused = failures.delayNs(source, false, System.nanoTime());
+            dequeue(source);
+            result.completeExceptionally(e);
+        }
+        return result;
+    }
+
+    private void dequeue(Source source) {
+        queued.computeIfPresent(source, (key, count) -> count == 1 ? null : count - 1);
+    }
+
+    private void respond(
+            Source source, Optional<Identity> identity, long startNs, CompletableFuture<Optional<Identity>> result) {
+        OptionalLong delayNs = failures.delayNs(source, identity.isPresent(), startNs);
+        if (delayNs.isEmpty()) {
+            result.completeExceptionally(new ThrottlingQuotaExceededException(FailedLogins.TOO_MANY));
+        } else if (delayNs.getAsLong() == 0) {
+            result.complete(identity);
+        } else {
+            long leftNs = startNs + delayNs.getAsLong() - System.nanoTime();
+            CompletableFuture.delayedExecutor(leftNs, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(() -> result.complete(identity.filter(Passwords::isValid)));
+        }
+    }
+
+    private Optional<Identity> cached(ByteBuffer hash) {
+        synchronized (cache) {
+            return Optional.ofNullable(cache.get(hash)).filter(Passwords::isValid);
+        }
+    }
+
+    private static boolean isValid(Identity identity) {
+        return identity.valid().getAsBoolean();
+    }
+
+    private Optional<Identity> verify(String user, byte[] message, ByteBuffer hash, InetAddress from) {
+        Credentials credentials = new Credentials(image, ScramMechanism.SCRAM_SHA_256, jaasOptions);
+        try {
+            new PlainSaslServer(credentials).evaluateResponse(message);
+        } catch (SaslAuthenticationException e) {
             LOG.warn(
                     "event=login_failed listener=HTTP from={} mechanism=PLAIN user=\"{}\" reason=\"{}\"",
                     from.getHostAddress(),
                     SaslHandlers.shown(user),
                     SaslHandlers.shown(String.valueOf(e.getMessage())));
-            return false;
+            return Optional.empty();
         }
+        Identity identity =
+                new Identity(new Principal(Principal.ANONYMOUS.type(), credentials.user()), credentials::unchanged);
+        synchronized (cache) {
+            cache.put(hash, identity);
+        }
+        return Optional.of(identity);
     }
 
-    private ByteBuffer hash(String user, String password) {
+    private ByteBuffer hash(byte[] message) {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(new SecretKeySpec(secret, HMAC));
-            mac.update(user.getBytes(StandardCharsets.UTF_8));
-            mac.update((byte) 0);
-            return ByteBuffer.wrap(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
+            return ByteBuffer.wrap(mac.doFinal(message));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e); // every JVM has it
         }

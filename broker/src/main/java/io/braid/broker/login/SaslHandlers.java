@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -26,8 +28,6 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +41,12 @@ public final class SaslHandlers implements AutoCloseable {
     /** From here on a mechanism's messages come in requests, and not between them. */
     private static final int FIRST_HANDSHAKE_WITH_REQUESTS = 1;
 
-    private static final int MAX_QUEUED = 10_000;
-
     private final Map<String, ListenerLogins> listeners;
     private final FailedLogins failures;
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final ThreadPoolExecutor checkers;
+    private final LoginQueue queue;
     private final Passwords passwords;
 
     /** @param listeners by name, those that have SASL */
@@ -62,7 +61,7 @@ public final class SaslHandlers implements AutoCloseable {
         this.failures = new FailedLogins(failureDelayMs);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         checkers = new ThreadPoolExecutor(
-                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), runnable -> {
+                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), runnable -> {
                     Thread thread = new Thread(runnable, "braid-login");
                     thread.setDaemon(true);
                     return thread;
@@ -70,14 +69,8 @@ public final class SaslHandlers implements AutoCloseable {
         checkers.allowCoreThreadTimeOut(true);
         Map<String, Object> options = new HashMap<>();
         listeners.values().forEach(logins -> options.putAll(logins.plainOptions()));
-        passwords = new Passwords(
-                () -> new PlainSaslServer(new Credentials(
-                        (user, mechanism) -> ScramUsers.credential(metadata.image(), user, mechanism),
-                        ScramMechanism.SCRAM_SHA_256,
-                        options)),
-                metadata::image,
-                failures,
-                checkers);
+        queue = new LoginQueue(checkers);
+        passwords = new Passwords(metadata::image, options, failures, queue);
     }
 
     /**
@@ -162,17 +155,33 @@ public final class SaslHandlers implements AutoCloseable {
                     .setErrorMessage("SaslHandshake comes first"));
             return;
         }
-        byte[] token =
-                ((SaslAuthenticateRequestData) request.body()).authBytes().clone();
+        byte[] token = ((SaslAuthenticateRequestData) request.body()).authBytes();
+        int maxBytes = listeners.get(request.listener()).maxMessageBytes();
+        if (token.length > maxBytes) { // an authenticated connection accepts much larger requests
+            String problem = "the SASL message has " + token.length + " bytes, which exceeds "
+                    + SaslKeys.MAX_RECEIVE_SIZE.name() + "=" + maxBytes;
+            refuse(request, login.get(), new ExplainedFailureException(problem), System.nanoTime());
+            return;
+        }
+        checkAfter(CompletableFuture.completedFuture(null), request, login.get(), token);
+    }
+
+    private void checkAfter(CompletableFuture<?> condition, RequestContext request, Login login, byte[] token) {
         try {
-            checkers.execute(() -> check(request, login.get(), token));
+            queue.submitAfter(
+                    condition, request.remoteAddress().getAddress(), token.length, () -> check(request, login, token));
         } catch (RejectedExecutionException e) {
-            request.close("too many logins under way");
+            request.close(e.getMessage());
         }
     }
 
     private void check(RequestContext request, Login login, byte[] token) {
         ConnectionState connection = request.connection();
+        if (connection.closed()) {
+            request.close("the client has disconnected");
+            return;
+        }
+        long startNs = System.nanoTime();
         try {
             byte[] answer = login.evaluate(token);
             SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(answer);
@@ -181,22 +190,31 @@ public final class SaslHandlers implements AutoCloseable {
                 return;
             }
             Principal principal = login.principal(connection);
-            long sessionMs = login.sessionMs(listeners.get(request.listener()).maxSessionMs(login.mechanism()));
-            after(delayNs(request, login, true), request, () -> {
-                connection.logIn(
-                        principal, sessionMs < 0 ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(sessionMs));
-                request.reply(response.setSessionLifetimeMs(Math.max(0, sessionMs)));
-            });
+            afterDelay(request, login, true, startNs, () -> accept(request, login, principal, response));
+        } catch (KeysPendingException e) {
+            checkAfter(e.refreshed(), request, login, token);
         } catch (SaslException | AuthenticationException e) {
-            refuse(request, login, e);
+            refuse(request, login, e, startNs);
         } catch (RuntimeException e) {
             LOG.error("event=login_failed {} mechanism={}", connection, login.mechanism(), e);
             request.close("a login failed by a fault of the broker");
         }
     }
 
+    private void accept(
+            RequestContext request, Login login, Principal principal, SaslAuthenticateResponseData response) {
+        if (!login.credentialsUnchanged()) { // the password may be the same, so let the client try again
+            request.close("the credentials of the user changed during authentication");
+            return;
+        }
+        long sessionMs = login.sessionMs(listeners.get(request.listener()).maxSessionMs(login.mechanism()));
+        request.connection()
+                .logIn(principal, sessionMs < 0 ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(sessionMs));
+        request.reply(response.setSessionLifetimeMs(Math.max(0, sessionMs)));
+    }
+
     /** What is wrong stands in the log; the client learns as little as whoever guesses. */
-    private void refuse(RequestContext request, Login login, Exception cause) {
+    private void refuse(RequestContext request, Login login, Exception cause, long startNs) {
         LOG.warn(
                 "event=login_failed listener={} from={} mechanism={} user=\"{}\" reason=\"{}\"",
                 request.listener(),
@@ -204,7 +222,7 @@ public final class SaslHandlers implements AutoCloseable {
                 login.mechanism(),
                 shown(login.user()),
                 shown(String.valueOf(cause.getMessage())));
-        after(delayNs(request, login, false), request, () -> {
+        afterDelay(request, login, false, startNs, () -> {
             request.connection().closeWhenAnswered();
             request.reply(new SaslAuthenticateResponseData()
                     .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
@@ -213,17 +231,29 @@ public final class SaslHandlers implements AutoCloseable {
     }
 
     private static String told(Login login, Exception cause) {
+        // The server of PLAIN wraps the exceptions of its callback.
+        if (cause.getCause() instanceof ExplainedFailureException wrapped) {
+            return told(login, wrapped);
+        }
+        if (cause instanceof ExplainedFailureException) {
+            return "Authentication failed: " + cause.getMessage();
+        }
         // That is found out before the password is looked at, so it helps nobody to guess.
         return String.valueOf(cause.getMessage()).contains("client nonce")
                 ? "This client makes a mistake in SCRAM, as librdkafka before 2.6.1 does: take a newer one, or PLAIN over TLS"
                 : "Authentication failed due to invalid credentials with SASL mechanism " + login.mechanism();
     }
 
-    private long delayNs(RequestContext request, Login login, boolean right) {
-        return failures.delayNs(request.remoteAddress().getAddress(), login.user(), right, System.nanoTime());
-    }
-
-    private static void after(long delayNs, RequestContext request, Runnable action) {
+    /** Closes the connection instead if the user has too many failures: clients retry after that, but not after an error. */
+    private void afterDelay(RequestContext request, Login login, boolean correct, long startNs, Runnable action) {
+        FailedLogins.Source source =
+                FailedLogins.Source.of(request.remoteAddress().getAddress(), login.user());
+        OptionalLong delay = failures.delayNs(source, correct, startNs);
+        if (delay.isEmpty()) {
+            request.close(FailedLogins.TOO_MANY);
+            return;
+        }
+        long delayNs = startNs + delay.getAsLong() - System.nanoTime();
         if (delayNs <= 0) {
             action.run();
             return;

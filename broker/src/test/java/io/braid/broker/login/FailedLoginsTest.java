@@ -2,18 +2,22 @@ package io.braid.broker.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.login.FailedLogins.Source;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class FailedLoginsTest {
-    private static final InetAddress ADDRESS = InetAddress.getLoopbackAddress();
+    private static final long NO_RESULT = -1;
 
-    private final FailedLogins failures = new FailedLogins(100);
+    private FailedLogins failures = new FailedLogins(100);
 
-    private long delayMs(String user, boolean right, long atMs) {
-        return TimeUnit.NANOSECONDS.toMillis(
-                failures.delayNs(ADDRESS, user, right, TimeUnit.MILLISECONDS.toNanos(atMs)));
+    private long delayMs(String user, boolean correct, long atMs) {
+        Source source = Source.of(InetAddress.getLoopbackAddress(), user);
+        return failures.delayNs(source, correct, TimeUnit.MILLISECONDS.toNanos(atMs)).stream()
+                .map(TimeUnit.NANOSECONDS::toMillis)
+                .findFirst()
+                .orElse(NO_RESULT);
     }
 
     @Test
@@ -25,23 +29,62 @@ class FailedLoginsTest {
     }
 
     @Test
-    void manyConnectionsGuessNoFasterThanOne() {
-        long last = 0;
-        for (int i = 0; i < 40; i++) {
-            last = delayMs("a", false, 0);
+    void delaysDoNotAddUp() {
+        for (int i = 0; i < 1000; i++) {
+            assertThat(delayMs("a", false, 300L * i)).isBetween(100L, 5_000L);
         }
-        // 100 + 200 + ... + 3200 for the first six, 5 s for each further one
-        assertThat(last).isEqualTo(6_300 + 34 * 5_000);
+
+        assertThat(delayMs("a", true, 300_000)).isEqualTo(5_000);
     }
 
     @Test
-    void aRightPasswordWaitsForTheTurnOfTheGuessesBeforeItAndEndsThem() {
+    void parallelGuessesBeyondTheLimitGetNoResultUntilADelayEnds() {
+        for (int i = 0; i < FailedLogins.MAX_DELAYED_FAILURES; i++) {
+            assertThat(delayMs("a", false, 0)).isPositive();
+        }
+
+        assertThat(delayMs("a", false, 99)).isEqualTo(NO_RESULT);
+        assertThat(delayMs("a", true, 99)).isEqualTo(NO_RESULT);
+        assertThat(delayMs("a", true, 100)).isEqualTo(5_000);
+    }
+
+    @Test
+    void aFloodGetsALimitedNumberOfResults() {
+        int results = 0;
+        for (int atMs = 0; atMs < 60_000; atMs++) {
+            results += delayMs("a", false, atMs) == NO_RESULT ? 0 : 1;
+        }
+
+        assertThat(results).isLessThanOrEqualTo(13 * FailedLogins.MAX_DELAYED_FAILURES);
+    }
+
+    @Test
+    void aCorrectPasswordResetsTheDelayOnlyAfterItHasWaited() {
         delayMs("a", false, 0);
         delayMs("a", false, 0);
 
-        assertThat(delayMs("a", true, 50)).isEqualTo(250);
-        assertThat(delayMs("a", true, 60)).isZero();
+        assertThat(delayMs("a", true, 50)).isEqualTo(200);
+        assertThat(delayMs("a", true, 249)).isEqualTo(200);
+        assertThat(delayMs("a", true, 250)).isZero();
         assertThat(delayMs("a", false, 400)).isEqualTo(100);
+    }
+
+    @Test
+    void correctPasswordsDoNotCountTowardsTheLimit() {
+        delayMs("a", false, 0);
+
+        for (int i = 0; i < 1000; i++) {
+            assertThat(delayMs("a", true, 1)).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void aDelayOfZeroDisablesTheLimit() {
+        failures = new FailedLogins(0);
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(delayMs("a", false, 0)).isZero();
+        }
     }
 
     @Test
@@ -57,5 +100,15 @@ class FailedLoginsTest {
         delayMs("a", false, 0);
 
         assertThat(delayMs("a", false, TimeUnit.MINUTES.toMillis(11))).isEqualTo(100);
+    }
+
+    @Test
+    void theTableEvictsItsOldestEntry() {
+        for (int i = 0; i <= FailedLogins.MAX_ENTRIES; i++) {
+            delayMs("user" + i, false, 0);
+        }
+
+        assertThat(delayMs("user0", true, 0)).isZero();
+        assertThat(delayMs("user1", true, 0)).isEqualTo(100);
     }
 }

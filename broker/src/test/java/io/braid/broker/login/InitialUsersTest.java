@@ -36,6 +36,7 @@ class InitialUsersTest {
                 .orElseThrow();
 
         assertThat(((Command.AlterConfigs) made).changes())
+                .filteredOn(change -> change.resourceType() == ScramUsers.RESOURCE)
                 .satisfiesExactly(
                         alice -> {
                             assertThat(alice.resourceName()).isEqualTo("alice");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.node.TestKeyServer;
 import io.braid.broker.node.TestTokens;
 import io.braid.image.ClusterImage;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class TokenCheckTest {
         assertRefused(signer.make("braid", -10), "robot", "no longer valid");
         assertRefused(signer.make("another", 10), "robot", "Audience");
         assertRefused(new TestTokens().make("braid", 10), "robot", "Invalid JWS Signature");
-        assertRefused("a.b.c", "", "Unable to process JOSE object");
+        assertRefused("a.b.c", "", "must be JSON objects");
     }
 
     @Test
@@ -72,6 +73,64 @@ class TokenCheckTest {
         attempt.server().evaluateResponse(message(signer.make("braid", 10)));
         assertThat(attempt.server().isComplete()).isTrue();
         assertThat(attempt.server().getAuthorizationID()).isEqualTo("robot");
+    }
+
+    @Test
+    void aNameWithSurroundingWhitespaceIsRejected() throws Exception {
+        assertRefused(signer.make(" admin ", "braid", 10), " admin ", "whitespace");
+        assertRefused(signer.make("admin\\n", "braid", 10), "admin\n", "whitespace");
+        assertRefused(signer.make("\\u0000admin", "braid", 10), "\0admin", "whitespace");
+        assertRefused(signer.make("", "braid", 10), "", "no claim client_id");
+    }
+
+    @Test
+    void onlySignedTokensWithPlainClaimsAreParsed() throws Exception {
+        String nested = base64("{\"alg\":\"none\",\"cty\":\"JWT\"}") + "." + base64(signer.make("braid", 10)) + ".";
+        assertRefused(nested, "", "must be JSON objects");
+        assertRefused("a.b.c.d.e", "", "three parts");
+        String claims = signer.make("braid", 10).split("\\.", -1)[1];
+        assertRefused(base64("{\"alg\":\"none\"}") + "." + claims + ".", "robot", "none");
+    }
+
+    @Test
+    void aChangedKeyFileAppliesToTheNextLogin() throws Exception {
+        TestTokens next = new TestTokens("next");
+        Files.writeString(directory.resolve("keys.json"), next.keySet());
+
+        assertThat(logIn(logins, next.make("braid", 10))).isEqualTo("robot");
+        assertRefused(signer.make("braid", 10), "robot", "key");
+    }
+
+    @Test
+    void theFirstLoginAfterAnOutageOrARotationSucceeds() throws Exception {
+        try (TestKeyServer server = new TestKeyServer()) {
+            settings.put("sasl.oauthbearer.jwks.endpoint.url", server.url());
+            try (ListenerLogins remote = logins()) {
+                assertThatThrownBy(() -> logIn(remote, signer.make("braid", 10)))
+                        .hasMessageContaining("no signing keys");
+                TestTokens last = new TestTokens("next");
+                for (TestTokens current : List.of(signer, new TestTokens("next"), last)) {
+                    server.publish(current.keySet());
+                    assertThat(logIn(remote, current.make("braid", 10))).isEqualTo("robot");
+                }
+
+                server.publish("");
+                assertThatThrownBy(() -> logIn(remote, signer.make("braid", 10)))
+                        .isInstanceOf(SaslAuthenticationException.class);
+                assertThat(logIn(remote, last.make("braid", 10))).isEqualTo("robot");
+            }
+        }
+    }
+
+    private static String logIn(ListenerLogins logins, String token) throws Exception {
+        ListenerLogins.Attempt attempt = logins.begin("OAUTHBEARER");
+        try {
+            attempt.server().evaluateResponse(message(token));
+        } catch (KeysPendingException e) {
+            e.refreshed().join();
+            attempt.server().evaluateResponse(message(token));
+        }
+        return attempt.server().getAuthorizationID();
     }
 
     @Test

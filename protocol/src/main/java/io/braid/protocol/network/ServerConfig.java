@@ -35,6 +35,9 @@ public record ServerConfig(
         int maxUnsentBytes,
         InFlightBytes inFlightBytes,
         ListenerSecurity security) {
+    /** The default of {@link #frameTimeout}, which also limits the time for a TLS handshake and for authentication. */
+    public static final int FRAME_TIMEOUT_SECONDS = 30;
+
     public ServerConfig {
         Objects.requireNonNull(listener, "listener");
         Objects.requireNonNull(host, "host");
@@ -55,7 +58,7 @@ public record ServerConfig(
                 16 << 20,
                 new ConnectionQuota(ConnectionQuota.Limits.NONE),
                 Duration.ofMinutes(10),
-                Duration.ofSeconds(30),
+                Duration.ofSeconds(FRAME_TIMEOUT_SECONDS),
                 64,
                 32L << 20,
                 2 << 20,
