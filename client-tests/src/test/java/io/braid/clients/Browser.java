@@ -80,6 +80,11 @@ final class Browser implements AutoCloseable {
         driver.get(console + "#/" + address);
     }
 
+    /** Loads any URL. */
+    void load(String url) {
+        driver.get(url);
+    }
+
     void back() {
         driver.navigate().back();
     }

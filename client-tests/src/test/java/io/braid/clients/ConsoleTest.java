@@ -167,6 +167,26 @@ class ConsoleTest {
     }
 
     @Test
+    void consoleWorksBelowThePathPrefixOfAProxy() throws Exception {
+        write("proxied", "k", "before");
+        browser.resize(1280);
+        try (PrefixProxy proxy = new PrefixProxy(server.adminAddress())) {
+            browser.load(proxy.url() + "#/topics/proxied");
+            browser.awaitText("Following");
+            assertThat(browser.run("return location.href")).isEqualTo(proxy.url() + "/#/topics/proxied");
+            write("proxied", "k", "streamed");
+            browser.awaitText("streamed");
+
+            browser.press("w");
+            browser.field("Value").sendKeys("posted");
+            browser.control("Write").click();
+            browser.awaitText("partition 0, offset 2");
+        } finally {
+            browser.go("");
+        }
+    }
+
+    @Test
     void topicIsMadeWrittenSearchedAndDeleted() {
         browser.resize(1280);
         browser.go("topics");

@@ -1,6 +1,6 @@
 package io.braid.broker.http;
 
-/** The fixed limits of the HTTP listener that apply to every route. */
+/** The fixed limits of the HTTP listener. */
 public final class HttpLimits {
     public static final int MAX_LINE_BYTES = 8 << 10;
     public static final int MAX_HEADER_BYTES = 16 << 10;
@@ -15,6 +15,20 @@ public final class HttpLimits {
     /** Fits a full page of records that ends with the largest record, if JSON doubles the size of each. */
     public static final int MAX_RESPONSE_BYTES = 24 << 20;
 
+    /** Elements of a list, or records, in one response. */
+    public static final int MAX_PAGE_ELEMENTS = 1000;
+
+    /** A page of records ends with the record that exceeds this size. */
+    public static final int MAX_PAGE_BYTES = 4 << 20;
+
+    /** A larger batch or record is reported with its size only. */
+    public static final int MAX_RECORD_BYTES = 8 << 20;
+
+    /** Log that one read may scan for matching records. */
+    public static final int MAX_SCAN_BYTES = 64 << 20;
+
+    public static final int MAX_READ_PARTITIONS = 256;
+    public static final int MAX_RESET_PARTITIONS = 10_000;
     public static final int MAX_CONNECTIONS = 1000;
 
     /** Unsent responses that require no authentication, such as metrics, over all connections. */

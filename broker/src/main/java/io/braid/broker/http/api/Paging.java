@@ -1,6 +1,7 @@
 package io.braid.broker.http.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.broker.http.HttpLimits;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -11,7 +12,7 @@ import java.util.Optional;
  */
 public record Paging(String after, int limit) {
     private static final int USUAL = 100;
-    private static final int MOST = 1000;
+    private static final int MOST = HttpLimits.MAX_PAGE_ELEMENTS;
 
     /** The parameters {@code after} and {@code limit}. */
     public static Paging of(Query query) {

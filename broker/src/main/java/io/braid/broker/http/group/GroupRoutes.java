@@ -3,6 +3,7 @@ package io.braid.broker.http.group;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.http.Answer;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -39,7 +40,7 @@ public final class GroupRoutes {
     private static final int FIND_VERSION = 4;
     private static final int DELETE_VERSION = 2;
     /** Partitions whose offsets are set at once. */
-    private static final int MAX_PARTITIONS = 10_000;
+    private static final int MAX_PARTITIONS = HttpLimits.MAX_RESET_PARTITIONS;
 
     private final Cluster cluster;
 

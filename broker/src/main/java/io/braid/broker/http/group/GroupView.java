@@ -36,6 +36,9 @@ final class GroupView {
     /** Stretches of partitions whose lag is summed up, of 50,000 each. */
     private static final int MAX_SUMS = 2;
 
+    /** For the timestamps of waiting records, over all topics of a page, which are fetched concurrently. */
+    private static final int MAX_FETCH_BYTES = 2 << 20;
+
     private final Cluster cluster;
     private final Client client;
     private final String group;
@@ -112,13 +115,15 @@ final class GroupView {
                         .put(row.partition().number(), row.partition().committed());
             }
         }
+        int bytesPerTopic = MAX_FETCH_BYTES / Math.max(1, lagging.size());
         Map<TopicPartition, Long> since = new HashMap<>();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         lagging.forEach((name, positions) -> {
             Optional<TopicImage> topic = cluster.image().topic(name);
             if (topic.isPresent()) {
-                answers.add(
-                        new RecordSource(client, topic.get()).timesAt(positions).handle((times, failure) -> {
+                answers.add(new RecordSource(client, topic.get())
+                        .timesAt(positions, bytesPerTopic)
+                        .handle((times, failure) -> {
                             if (times != null) {
                                 synchronized (since) {
                                     times.forEach(

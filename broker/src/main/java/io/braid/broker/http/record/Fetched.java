@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.HttpLimits;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.EOFException;
@@ -27,7 +28,7 @@ record Fetched(
         List<AbortedTransaction> aborted,
         long end) {
     /** Of a batch, and of a record. */
-    static final int MAX_BYTES = 8 << 20;
+    static final int MAX_BYTES = HttpLimits.MAX_RECORD_BYTES;
 
     private static final int UNKNOWN = -1;
 

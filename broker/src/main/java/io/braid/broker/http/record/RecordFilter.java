@@ -12,16 +12,16 @@ import org.apache.kafka.common.record.internal.Record;
 final class RecordFilter {
     private final Optional<byte[]> key;
     private final boolean keyBegins;
-    private final Optional<byte[]> value;
+    private final Optional<ByteSearch> value;
     private final Optional<String> headerName;
-    private final Optional<byte[]> headerValue;
+    private final Optional<ByteSearch> headerValue;
 
     private RecordFilter(
             Optional<byte[]> key,
             boolean keyBegins,
-            Optional<byte[]> value,
+            Optional<ByteSearch> value,
             Optional<String> headerName,
-            Optional<byte[]> headerValue) {
+            Optional<ByteSearch> headerValue) {
         this.key = key;
         this.keyBegins = keyBegins;
         this.value = value;
@@ -41,9 +41,9 @@ final class RecordFilter {
         return new RecordFilter(
                 key.map(text -> bytes(begins ? text.substring(0, text.length() - 1) : text)),
                 begins,
-                query.text("value").filter(text -> !text.isEmpty()).map(RecordFilter::bytes),
+                query.text("value").filter(text -> !text.isEmpty()).map(text -> new ByteSearch(bytes(text))),
                 header.map(text -> colon < 0 ? text : text.substring(0, colon)),
-                header.filter(text -> colon > 0).map(text -> bytes(text.substring(colon + 1))));
+                header.filter(text -> colon > 0).map(text -> new ByteSearch(bytes(text.substring(colon + 1)))));
     }
 
     private static byte[] bytes(String text) {
@@ -57,7 +57,7 @@ final class RecordFilter {
 
     boolean takes(Record record) {
         return (key.isEmpty() || fitsKey(record))
-                && (value.isEmpty() || (record.hasValue() && contains(record.value(), value.get())))
+                && (value.isEmpty() || (record.hasValue() && value.get().occursIn(record.value())))
                 && (headerName.isEmpty() || fitsHeader(record));
     }
 
@@ -73,16 +73,7 @@ final class RecordFilter {
             if (header.key().equals(headerName.get())
                     && (headerValue.isEmpty()
                             || (header.value() != null
-                                    && contains(ByteBuffer.wrap(header.value()), headerValue.get())))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean contains(ByteBuffer in, byte[] wanted) {
-        for (int at = in.position(); at <= in.limit() - wanted.length; at++) {
-            if (isAt(in, at, wanted)) {
+                                    && headerValue.get().occursIn(ByteBuffer.wrap(header.value()))))) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.http.api.Refusal;
@@ -35,11 +36,11 @@ record RecordQuery(
             Set.of("partition", "from", "key", "value", "header", "as", "limit", "maxBytes", "maxValue", "lastEventId");
 
     /** Partitions that are read together. */
-    static final int MAX_PARTITIONS = 256;
+    static final int MAX_PARTITIONS = HttpLimits.MAX_READ_PARTITIONS;
 
-    private static final int MAX_LIMIT = 1000;
+    private static final int MAX_LIMIT = HttpLimits.MAX_PAGE_ELEMENTS;
     private static final int USUAL_BYTES = 16 << 20;
-    private static final int MOST_BYTES = 64 << 20;
+    private static final int MOST_BYTES = HttpLimits.MAX_SCAN_BYTES;
     private static final int USUAL_VALUE = 16 << 10;
     private static final int MOST_VALUE = 1 << 20;
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");

@@ -1,6 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.Answer;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.record.StoredRecord.Bytes;
 import java.nio.ByteBuffer;
@@ -25,7 +26,7 @@ final class RecordReading {
     /** Of records that wait for those of other partitions. */
     private static final int MAX_HELD_BYTES = 4 << 20;
 
-    private static final int MAX_ANSWER_BYTES = 4 << 20;
+    private static final int MAX_ANSWER_BYTES = HttpLimits.MAX_PAGE_BYTES;
     private static final long MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final RecordSource source;

@@ -36,7 +36,6 @@ public final class RecordSource {
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
     private static final int MAX_QUOTA_WAIT_MS = 5_000;
-    private static final int MAX_BYTES_FOR_TIMES = 2 << 20;
 
     private final Client client;
     private final TopicImage topic;
@@ -177,8 +176,8 @@ public final class RecordSource {
     }
 
     /** The times of the records at some offsets, or of the first behind them; those that are not found at once are left out. */
-    public CompletableFuture<Map<Integer, Long>> timesAt(Map<Integer, Long> positions) {
-        return fetchOnce(positions, MAX_BYTES_FOR_TIMES, 0).thenApply(all -> {
+    public CompletableFuture<Map<Integer, Long>> timesAt(Map<Integer, Long> positions, int maxBytes) {
+        return fetchOnce(positions, maxBytes, 0).thenApply(all -> {
             Map<Integer, Long> times = new TreeMap<>();
             for (Fetched fetched : all) {
                 RecordScan.forEach(

@@ -282,6 +282,20 @@ class RecordRulesTest {
     }
 
     @Test
+    void searchAgreesWithStringContains() {
+        Random random = new Random(1);
+        for (int i = 0; i < 5000; i++) {
+            String text = Integer.toBinaryString(random.nextInt(1 << 20)).substring(1);
+            String wanted =
+                    Integer.toBinaryString(random.nextInt(1 << (1 + i % 8))).substring(1);
+            assertThat(new ByteSearch(wanted.getBytes(StandardCharsets.UTF_8))
+                            .occursIn(StandardCharsets.UTF_8.encode(text)))
+                    .as("%s in %s", wanted, text)
+                    .isEqualTo(text.contains(wanted));
+        }
+    }
+
+    @Test
     void waitingUsersTakeTurns() {
         Turns turns = new Turns(1);
         CompletableFuture<Void> running = new CompletableFuture<>();

@@ -1,0 +1,57 @@
+package io.braid.broker.http.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.braid.protocol.Principal;
+import org.junit.jupiter.api.Test;
+
+class SharedCapacityTest {
+    private static final Principal ALICE = new Principal("User", "alice");
+    private static final Principal BOB = new Principal("User", "bob");
+
+    private final SharedCapacity capacity = new SharedCapacity("bytes", 1600, 10);
+
+    private int take(Principal user, long amount) {
+        try {
+            capacity.lease(user).add(amount);
+            return 200;
+        } catch (Refusal e) {
+            return e.status().code();
+        }
+    }
+
+    @Test
+    void busyUsersLeaveAReserveForOthers() {
+        assertThat(take(ALICE, 800)).isEqualTo(200);
+        assertThat(take(ALICE, 11)).isEqualTo(429);
+        assertThat(take(BOB, 400)).isEqualTo(200);
+        assertThat(take(BOB, 11)).isEqualTo(503);
+        assertThat(take(new Principal("User", "admin"), 100)).isEqualTo(200);
+    }
+
+    @Test
+    void singleRequestMayExceedTheShareOfItsUser() {
+        assertThat(take(ALICE, 1201)).isEqualTo(503);
+        assertThat(take(ALICE, 1200)).isEqualTo(200);
+    }
+
+    @Test
+    void anonymousClientsMayUseEverythingAndSmallLeasesAlwaysPass() {
+        assertThat(take(Principal.ANONYMOUS, 1000)).isEqualTo(200);
+        assertThat(take(Principal.ANONYMOUS, 600)).isEqualTo(200);
+        assertThat(take(Principal.ANONYMOUS, 11)).isEqualTo(503);
+        assertThat(take(Principal.ANONYMOUS, 10)).isEqualTo(200);
+    }
+
+    @Test
+    void closedLeaseHoldsNothingEvenIfItsRequestContinues() {
+        Lease lease = capacity.lease(ALICE);
+        lease.add(800);
+        lease.close();
+        lease.resize(700);
+        lease.close();
+        assertThat(take(Principal.ANONYMOUS, 1601)).isEqualTo(503);
+        assertThat(take(Principal.ANONYMOUS, 1600)).isEqualTo(200);
+    }
+}
