@@ -170,6 +170,24 @@ groups:
           summary: '{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in pauses of the collector.'
           runbook: docs/operations.md#braidcollectsgarbage
 
+      - alert: BraidCoordinatorMemoryLow
+        expr: braid_coordinator_state_bytes{job="braid"} / braid_coordinator_budget_bytes{job="braid"} > 0.7
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The coordinators of {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory budget.'
+          runbook: docs/operations.md#braidcoordinatormemorylow
+
+      - alert: BraidCoordinatorNotLoaded
+        expr: braid_coordinator_unloaded{job="braid"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $value }} coordinator partitions of {{ $labels.instance }} do not fit in memory.'
+          runbook: docs/operations.md#braidcoordinatornotloaded
+
       - alert: BraidFilesRunOut
         expr: process_files_open_files{job="braid"} / process_files_max_files{job="braid"} > 0.8
         for: 5m

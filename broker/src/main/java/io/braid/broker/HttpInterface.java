@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
@@ -47,7 +48,7 @@ final class HttpInterface {
             Gateway gateway) {
         Cluster cluster = new Cluster(config.node().nodeId(), metadata, handlers.refusals(), handlers.names());
         return new HttpApi(
-                new Router(routes(cluster, history)),
+                new Router(routes(cluster, history, handlers.coordinatorMemory())),
                 gateway,
                 threads(),
                 names(config),
@@ -60,10 +61,10 @@ final class HttpInterface {
         return Math.max(HttpLimits.MIN_MEMORY_BYTES, share);
     }
 
-    static List<Route> routes(Cluster cluster, TrafficHistory history) {
+    static List<Route> routes(Cluster cluster, TrafficHistory history, CoordinatorMemory coordinators) {
         List<Route> routes = new ArrayList<>();
         routes.add(Description.route());
-        routes.addAll(new ClusterRoutes(cluster, history, version()).routes());
+        routes.addAll(new ClusterRoutes(cluster, history, coordinators, version()).routes());
         routes.addAll(new GroupRoutes(cluster).routes());
         routes.addAll(new TopicRoutes(cluster).routes());
         routes.addAll(new RecordRoutes(cluster).routes());

@@ -1,5 +1,6 @@
 package io.braid.broker.http.cluster;
 
+import io.braid.broker.coordinator.CoordinatorMemory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Answer;
 import io.braid.broker.http.api.Call;
@@ -24,10 +25,12 @@ public final class ClusterRoutes {
 
     private final Cluster cluster;
     private final TrafficHistory history;
-    private final String version;
+    private final CoordinatorMemory coordinators;
+private final String version;
 
     /** @param version of this release, "" when it is not known */
-    public ClusterRoutes(Cluster cluster, TrafficHistory history, String version) {
+    public ClusterRoutes(Cluster cluster, TrafficHistory history, CoordinatorMemory coordinators, String version) {
+this.coordinators = coordinators;
         this.cluster = cluster;
         this.history = history;
         this.version = version;
@@ -79,7 +82,7 @@ public final class ClusterRoutes {
             out.writeEndObject();
             rates(out);
             out.writeArrayFieldStart("attention");
-            for (Attention.Item item : Attention.of(image, disks, leader)) {
+            for (Attention.Item item : Attention.of(image, disks, leader, cluster.nodeId(), coordinators)) {
                 out.writeStartObject();
                 out.writeStringField("severity", item.error() ? "error" : "warning");
                 out.writeStringField("subject", item.subject());
