@@ -1,12 +1,12 @@
 package io.braid.broker;
 
-import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SslKeys;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.HttpLimits;

@@ -461,7 +461,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         if (account.takeShrunk(SHRUNK_BYTES)) {
             bound.renew();
         }
-        if (bound.isDue(core.state().size())) {
+        // A slice holds a whole group, so writing it can double the memory of the partition.
+        if (account.bytes() <= memory.budgetBytes() && bound.isDue(core.state().size())) {
             bound.nextSlice(core.state(), record -> batches.add(record, nowMs));
         }
         if (!batches.isEmpty()) {

@@ -261,6 +261,24 @@ class CoordinatorPartitionTest {
     }
 
     @Test
+    void aPartitionLargerThanTheBudgetIsNotRewrittenUntilItShrinks() {
+        load();
+        commitNow("a", 1);
+        commitNow("b", 1);
+        memory = new CoordinatorMemory(memory.usedBytes() - 1, 1 << 20, false);
+        CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> next = shard();
+        next.start();
+        log.turn();
+        next.renew();
+        log.turn();
+        assertThat(log.nextOffset).isEqualTo(2);
+
+        next.submit(new DeleteGroup("a", new Sent<>()));
+        log.turn();
+        assertThat(log.startOffset).isEqualTo(3);
+    }
+
+    @Test
     void largeCommitsAreRetriedWhileTooManyRecordsWaitForTheirCommit() {
         memory = new CoordinatorMemory(1 << 20, 1 << 20, false);
         CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> small = shard();

@@ -35,7 +35,8 @@ final class Attention {
      * @param leader the leading controller, -1 when there is none
      * @param memory of the coordinators of broker {@code nodeId}, which serves the request
      */
-    static List<Item> of(ClusterImage image, Map<Integer, Disk> disks, int leader, int nodeId, CoordinatorMemory memory) {
+    static List<Item> of(
+            ClusterImage image, Map<Integer, Disk> disks, int leader, int nodeId, CoordinatorMemory memory) {
         List<Item> errors = new ArrayList<>();
         List<Item> warnings = new ArrayList<>();
         if (leader < 0) {
@@ -61,7 +62,7 @@ final class Attention {
             }
         }
         shards(image, errors, warnings);
-coordinators("broker " + nodeId, memory, errors, warnings);
+        coordinators("broker " + nodeId, memory, errors, warnings);
         new TreeMap<>(disks).forEach((broker, disk) -> {
             if (disk.failed() > 0) {
                 errors.add(new Item(
@@ -115,18 +116,26 @@ coordinators("broker " + nodeId, memory, errors, warnings);
     }
 
     private static void coordinators(String broker, CoordinatorMemory memory, List<Item> errors, List<Item> warnings) {
-int unloaded = memory.unloadedPartitions();
-if (unloaded > 0) {
-errors.add(new Item(true, broker, "coordinator partitions that do not fit in memory: " + unloaded + "; their groups and transactional ids are unavailable",
-"restart the broker with a larger heap or " + CoordinatorKeys.LOAD_MAX_HEAP_PERCENT.name() + ", then delete unused groups"));
-}
-if (memory.isNearlyFull()) {
-warnings.add(new Item(false, broker, "its coordinators are running out of memory and may reject new groups, offsets and transactional ids",
-"delete unused groups, or raise the heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name()));
-}
-}
+        int unloaded = memory.unloadedPartitions();
+        if (unloaded > 0) {
+            errors.add(new Item(
+                    true,
+                    broker,
+                    "coordinator partitions that do not fit in memory: " + unloaded
+                            + "; their groups and transactional ids are unavailable",
+                    "restart the broker with a larger heap or " + CoordinatorKeys.LOAD_MAX_HEAP_PERCENT.name()
+                            + ", then delete unused groups"));
+        }
+        if (memory.isNearlyFull()) {
+            warnings.add(new Item(
+                    false,
+                    broker,
+                    "its coordinators are running out of memory and may reject new groups, offsets and transactional ids",
+                    "delete unused groups, or raise the heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name()));
+        }
+    }
 
-private static String names(List<Integer> ids) {
+    private static String names(List<Integer> ids) {
         String first = String.join(
                 ", ", ids.stream().limit(NAMED).map(id -> Integer.toString(id)).toList());
         return ids.size() > NAMED ? first + ", ..." : first;

@@ -1,7 +1,7 @@
 package io.braid.broker.http.cluster;
 
-import io.braid.broker.coordinator.CoordinatorMemory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.http.Answer;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -26,11 +26,11 @@ public final class ClusterRoutes {
     private final Cluster cluster;
     private final TrafficHistory history;
     private final CoordinatorMemory coordinators;
-private final String version;
+    private final String version;
 
     /** @param version of this release, "" when it is not known */
     public ClusterRoutes(Cluster cluster, TrafficHistory history, CoordinatorMemory coordinators, String version) {
-this.coordinators = coordinators;
+        this.coordinators = coordinators;
         this.cluster = cluster;
         this.history = history;
         this.version = version;
