@@ -56,7 +56,7 @@ public final class GroupCoordinator {
     /** Version of TxnOffsetCommit from which on clients do not announce it (KIP-890). */
     private static final int JOINS_BY_COMMITTING = 5;
     /** Groups that are looked at for a page, over all partitions. */
-    private static final int GROUPS_A_PAGE = 10_000;
+    public static final int GROUPS_A_PAGE = 10_000;
 
     private static final int MIN_GROUPS_A_PART = 100;
 
@@ -222,9 +222,11 @@ public final class GroupCoordinator {
      * What is known of a group's partitions from a place on.
      *
      * @param max partitions that are looked at
+     * @param visible selects the topics to include, by name
      */
-    public CompletableFuture<GroupStretch> stretch(String groupId, TopicPlace from, int max) {
-        return ask(reply -> new LookAtPartitions(groupId, from, max, reply));
+    public CompletableFuture<GroupStretch> stretch(
+            String groupId, TopicPlace from, int max, Predicate<String> visible) {
+        return ask(reply -> new LookAtPartitions(groupId, from, max, visible, reply));
     }
 
     public CompletableFuture<DescribedGroup> describe(String groupId, short version) {

@@ -62,7 +62,7 @@ public final class GroupWindow {
     /**
      * Makes a page.
      *
-     * @param stretch what the group's partition of the offsets topic told for the same place and size
+     * @param stretch what the group's partition of the offsets topic told for the same place, size and visible topics
      * @param max partitions that are looked at
      * @param visible which topics may be shown, by name
      */
@@ -76,9 +76,11 @@ public final class GroupWindow {
         for (int i = 0; i < holdings.size(); i++) {
             int member = i;
             PartitionSet has = holdings.get(i).partitions().apply(image);
-            has.forEach((id, partitions) -> image.topic(id).ifPresent(topic -> window.add(topic, member, partitions)));
+            has.forEach((id, partitions) -> image.topic(id)
+                    .filter(topic -> visible.test(topic.name()))
+                    .ifPresent(topic -> window.add(topic, member, partitions)));
         }
-        window.walk(stretch.end(), visible);
+        window.walk(stretch.end());
         return window;
     }
 
@@ -109,7 +111,7 @@ public final class GroupWindow {
     }
 
     /** Fills the rows, up to {@code end} at most. */
-    private void walk(TopicPlace end, Predicate<String> visible) {
+    private void walk(TopicPlace end) {
         int room = max;
         String passed = from.topic();
         next = end;
@@ -128,9 +130,7 @@ public final class GroupWindow {
             if (name.equals(end.topic())) {
                 last = Math.min(last, end.partition());
             }
-            if (visible.test(name)) {
-                add(candidate, first, last);
-            }
+            add(candidate, first, last);
             if (last < count) {
                 next = new TopicPlace(name, last);
                 return;

@@ -8,16 +8,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Looks at the committed offsets of one group from a place on, and at what its members have. */
 final class LookAtPartitions extends GroupCall<TopicPlace, GroupStretch> {
     private final int max;
+    private final Predicate<String> visible;
 
-    /** @param max partitions that are looked at, whether they have an offset or not */
-    LookAtPartitions(String groupId, TopicPlace from, int max, Reply<GroupStretch> reply) {
+    /**
+     * @param max partitions that are looked at, whether they have an offset or not
+     * @param visible selects the topics to include; the others affect neither the size nor the end of the result
+     */
+    LookAtPartitions(String groupId, TopicPlace from, int max, Predicate<String> visible, Reply<GroupStretch> reply) {
         super(groupId, from, reply);
         this.max = max;
+        this.visible = visible;
     }
 
     @Override
@@ -41,6 +47,9 @@ final class LookAtPartitions extends GroupCall<TopicPlace, GroupStretch> {
             return TopicPlace.START;
         }
         for (String name : offsets.topicsFrom(request().topic())) {
+            if (!visible.test(name)) {
+                continue;
+            }
             if (room == 0) {
                 return new TopicPlace(name, 0);
             }

@@ -106,13 +106,14 @@ final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest, Topic
                 if (!end.isStart() && new TopicPlace(name, from).compareTo(end) >= 0) {
                     return TopicPlace.START;
                 }
+                if (!authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name)) {
+                    continue; // before the page may end, so that the cursor never names a hidden topic
+                }
                 if (room == 0) {
                     return new TopicPlace(name, 0);
                 }
                 Optional<TopicImage> topic = image.topic(name);
-                if (topic.isEmpty()
-                        || topic.get().internal()
-                        || !authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name)) {
+                if (topic.isEmpty() || topic.get().internal()) {
                     continue;
                 }
                 int count = topic.get().partitionCount();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -73,6 +74,7 @@ class GroupPagesTest {
             driver.createTopic(name, 1 + random.nextInt(12));
             topics.add(driver.image().topic(name).orElseThrow());
         }
+        Predicate<String> visible = name -> seed % 2 == 0 || !name.startsWith("t1");
         TreeMap<TopicPlace, Row> expected = new TreeMap<>();
         List<Map<Uuid, PartitionRanges>> owned = List.of(new HashMap<>(), new HashMap<>(), new HashMap<>());
         for (TopicImage topic : topics) {
@@ -86,7 +88,7 @@ class GroupPagesTest {
                 if (member < owned.size()) {
                     owned.get(member).merge(topic.id(), PartitionRanges.of(p, p + 1), PartitionRanges::plus);
                 }
-                if (offset >= 0 || member < owned.size()) {
+                if (visible.test(topic.name()) && (offset >= 0 || member < owned.size())) {
                     expected.put(
                             new TopicPlace(topic.name(), p),
                             new Row(topic, p, offset, member < owned.size() ? member : -1));
@@ -104,15 +106,16 @@ class GroupPagesTest {
         do {
             TopicPlace from = next;
             CoreDriver.Sent<GroupStretch> sent =
-                    driver.ask((Reply<GroupStretch> reply) -> new LookAtPartitions("g", from, max, reply));
+                    driver.ask((Reply<GroupStretch> reply) -> new LookAtPartitions("g", from, max, visible, reply));
             GroupStretch known = sent.error == Errors.GROUP_ID_NOT_FOUND
                     ? new GroupStretch(List.of(), List.of(), TopicPlace.START)
                     : sent.answer;
             GroupWindow page = GroupWindow.of(
-                    new GroupStretch(known.topics(), holdings, known.end()), from, max, driver.image(), name -> true);
+                    new GroupStretch(known.topics(), holdings, known.end()), from, max, driver.image(), visible);
             found.addAll(page.rows());
             assertThat(page.rows()).hasSizeLessThanOrEqualTo(max);
             next = page.next();
+            assertThat(next.topic()).as("cursor").matches(visible);
             assertThat(next.isStart() || next.compareTo(from) > 0).isTrue();
             assertThat(pages++).isLessThan(200);
         } while (!next.isStart());

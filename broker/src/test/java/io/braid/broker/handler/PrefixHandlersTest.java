@@ -128,6 +128,17 @@ class PrefixHandlersTest {
     }
 
     @Test
+    void theCursorOfSumsNamesOnlyVisibleTopics() {
+        create(TopicSumsHandler.MAX_PARTITIONS, List.of("a"));
+        create(1, List.of("b.hidden", "c"));
+        cluster.authorizer = (caller, operation, type, name) -> !name.endsWith(".hidden");
+
+        assertThat(sums(new TopicSumsRequest("", "", true, TopicPlace.START, TopicPlace.START))
+                        .next())
+                .isEqualTo(new TopicPlace("c", 0));
+    }
+
+    @Test
     void stretchesOfALargeTopicMakeTheWhole() {
         create(2 * TopicSumsHandler.MAX_PARTITIONS + 7, List.of("large"));
         create(1, List.of("small"));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -63,16 +64,12 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
         }
         int max = request.sumsOnly() ? MAX_SUMMED : MAX_PARTITIONS;
-        return groups.stretch(request.group(), request.from(), max)
+        Predicate<String> visible = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
+        return groups.stretch(request.group(), request.from(), max, visible)
                 .thenComposeAsync(
                         stretch -> {
                             ClusterImage image = metadata.image();
-                            GroupWindow window = GroupWindow.of(
-                                    stretch,
-                                    request.from(),
-                                    max,
-                                    image,
-                                    GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE));
+                            GroupWindow window = GroupWindow.of(stretch, request.from(), max, image, visible);
                             return ends(window.rows(), image)
                                     .thenApplyAsync(
                                             ends -> response(request.sumsOnly(), stretch, window, ends), background);

@@ -25,13 +25,12 @@ public final class GroupsPageHandler implements AnsweringHandler<GroupsPageReque
         if (authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return groups.page(request);
         }
-        return groups.page(request)
-                .thenApply(page -> new GroupsPageResponse(
-                        page.groups().stream()
-                                .filter(group -> GroupAccess.allows(
-                                        authorizer.quietly(), caller, AclOperation.DESCRIBE, group.id()))
-                                .toList(),
-                        page.next()));
+        return new VisibleGroups(
+                        after -> groups.page(
+                                new GroupsPageRequest(request.prefix(), after, request.states(), request.types())),
+                        id -> GroupAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, id),
+                        GroupCoordinator.GROUPS_A_PAGE)
+                .after(request.after());
     }
 
     @Override

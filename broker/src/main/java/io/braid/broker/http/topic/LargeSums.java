@@ -35,8 +35,9 @@ final class LargeSums {
      * @param prefix of the names
      * @param end before which it ends; {@link TopicPlace#START} for all
      * @param topicId of a single topic, so that a later topic with the same name does not get its sum; zero for a prefix
+     * @param viewer the user and address whose permissions select the topics of a prefix; empty for a single topic
      */
-    private record Subject(String prefix, TopicPlace from, TopicPlace end, Uuid topicId) {}
+    private record Subject(String prefix, TopicPlace from, TopicPlace end, Uuid topicId, String viewer) {}
 
     private record Known(TopicSum sum, long atNs) {}
 
@@ -56,14 +57,16 @@ final class LargeSums {
         this.cluster = cluster;
     }
 
-    /** All topics whose names begin so; the client must be allowed to see them all. */
+    /** Returns the sum of the topics with a prefix that the client may see. */
     Optional<TopicSum> below(Client client, String prefix) {
-        return of(client, new Subject(prefix, TopicPlace.START, TopicPlace.START, Uuid.ZERO_UUID));
+        String viewer = client.caller().principal() + "@"
+                + client.caller().remoteAddress().getAddress();
+        return of(client, new Subject(prefix, TopicPlace.START, TopicPlace.START, Uuid.ZERO_UUID, viewer));
     }
 
     Optional<TopicSum> ofTopic(Client client, String name) {
         Uuid topicId = cluster.image().topic(name).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
-        return of(client, new Subject(name, new TopicPlace(name, 0), new TopicPlace(name + '\0', 0), topicId));
+        return of(client, new Subject(name, new TopicPlace(name, 0), new TopicPlace(name + '\0', 0), topicId, ""));
     }
 
     private synchronized Optional<TopicSum> of(Client client, Subject subject) {

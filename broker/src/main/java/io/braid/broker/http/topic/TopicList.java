@@ -13,11 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Topics whose names begin alike, in their order, page by page. A page costs its own size, whatever the number of topics. */
+/** Lists the topics with a prefix in pages. A page costs its own size plus the hidden topics that it skips, which it never reveals. */
 final class TopicList {
-    /** Names that a page looks at, of which the caller may know none. */
-    private static final int MAX_LOOKS = 50_000;
-
     private final Cluster cluster;
 
     TopicList(Cluster cluster) {
@@ -31,15 +28,13 @@ final class TopicList {
         ClusterImage image = cluster.image();
         List<TopicImage> topics = new ArrayList<>();
         Optional<String> next = Optional.empty();
-        String last = "";
-        int looks = 0;
         for (String name : cluster.names().of(image, prefix, paging.first())) {
-            if (topics.size() == paging.limit() || ++looks > MAX_LOOKS) {
-                next = Optional.of(last);
+            Optional<TopicImage> shown = image.topic(name).filter(topic -> shows(call, topic, internal));
+            if (shown.isPresent() && topics.size() == paging.limit()) {
+                next = Optional.of(topics.get(topics.size() - 1).name());
                 break;
             }
-            last = name;
-            image.topic(name).filter(topic -> shows(call, topic, internal)).ifPresent(topics::add);
+            shown.ifPresent(topics::add);
         }
         Optional<String> more = next;
         return Answer.json(out -> {

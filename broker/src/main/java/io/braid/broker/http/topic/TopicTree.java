@@ -26,8 +26,6 @@ import org.apache.kafka.common.resource.ResourceType;
 final class TopicTree {
     /** Topics below the levels of a page whose partitions are counted one by one. */
     private static final int MAX_COUNTED = 20_000;
-    /** Levels that the caller may not see, for each that is shown. */
-    private static final int MAX_HIDDEN = 50_000;
 
     /**
      * A level, or a topic at its end.
@@ -53,30 +51,24 @@ final class TopicTree {
         List<String> names = cluster.names().of(image, prefix, first);
         List<Level> levels = new ArrayList<>();
         int room = MAX_COUNTED;
-        int looks = 0;
+        boolean more = false;
         int at = 0;
-        while (at < names.size() && levels.size() < paging.limit() && looks++ < MAX_HIDDEN) {
+        while (at < names.size() && !more) {
             String name = names.get(at);
             int cut = name.indexOf(separator, prefix.length());
             String text = cut < 0 ? name : name.substring(0, cut + separator.length());
             int end = cut < 0 ? at + 1 : behind(names, text);
             Optional<Level> level = level(call, image, names.subList(at, end), text, cut < 0, room);
-            if (level.isPresent()) {
+            more = level.isPresent() && levels.size() == paging.limit();
+            if (level.isPresent() && !more) {
                 levels.add(level.get());
-                room -= level.get().partitions() < 0 ? 0 : end - at;
+                room -= level.get().partitions() < 0 ? 0 : level.get().topics();
             }
             at = end;
         }
-        Optional<String> next =
-                at < names.size() ? Optional.of(lastOf(names.get(at - 1), prefix, separator)) : Optional.empty();
+        Optional<String> next = more ? Optional.of(levels.get(levels.size() - 1).text()) : Optional.empty();
         return stored(call.client(), image, prefix, separator, levels)
                 .thenApply(sums -> answer(levels, withLarge(call.client(), levels, sums), next));
-    }
-
-    /** The level that a name is in. */
-    private static String lastOf(String name, String prefix, String separator) {
-        int cut = name.indexOf(separator, prefix.length());
-        return cut < 0 ? name : name.substring(0, cut + separator.length());
     }
 
     private static int behind(List<String> names, String prefix) {
@@ -96,7 +88,7 @@ final class TopicTree {
         }
         int topics = 0;
         long partitions = 0;
-        for (String name : names.subList(0, Math.min(names.size(), Math.max(1, room)))) {
+        for (String name : names) {
             Optional<TopicImage> topic = image.topic(name).filter(one -> !one.internal());
             if (topic.isPresent()
                     && (seesAll

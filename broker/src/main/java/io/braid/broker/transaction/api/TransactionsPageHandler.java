@@ -5,11 +5,13 @@ import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -35,12 +37,12 @@ final class TransactionsPageHandler implements AnsweringHandler<ListPageRequest,
         } catch (PatternSyntaxException e) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
         }
-        return transactions.page(request.after(), filter).thenApply(page -> {
+        // Hidden ids are excluded before the page is cut, because its last id becomes the cursor.
+        Predicate<Described> visible = one ->
+                TransactionAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId());
+        return transactions.page(request.after(), visible.and(filter)).thenApply(page -> {
             ListTransactionsResponseData answer = new ListTransactionsResponseData();
-            page.entries().stream()
-                    .filter(one -> TransactionAccess.allows(
-                            authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId()))
-                    .forEach(one -> answer.transactionStates().add(ListTransactionsHandler.state(one)));
+            page.entries().forEach(one -> answer.transactionStates().add(ListTransactionsHandler.state(one)));
             return new ListPageResponse(PageApis.TRANSACTIONS, answer, page.next());
         });
     }

@@ -1,0 +1,42 @@
+package io.braid.broker.group.api;
+
+import io.braid.protocol.page.GroupsPageResponse;
+import io.braid.protocol.page.GroupsPageResponse.Group;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Collects one page of the groups that a caller may see. It reads as many of the coordinator's pages as that takes, so that neither
+ * the cursor nor the size of the page depends on hidden groups. Its steps run one after another.
+ */
+final class VisibleGroups {
+    private final Function<String, CompletableFuture<GroupsPageResponse>> pages;
+    private final Predicate<String> visible;
+    private final int size;
+    private final List<Group> found = new ArrayList<>();
+
+    /** @param pages returns the page of all groups after an id */
+    VisibleGroups(Function<String, CompletableFuture<GroupsPageResponse>> pages, Predicate<String> visible, int size) {
+        this.pages = pages;
+        this.visible = visible;
+        this.size = size;
+    }
+
+    CompletableFuture<GroupsPageResponse> after(String groupId) {
+        return pages.apply(groupId).thenCompose(this::add);
+    }
+
+    private CompletableFuture<GroupsPageResponse> add(GroupsPageResponse page) {
+        page.groups().stream().filter(group -> visible.test(group.id())).forEach(found::add);
+        if (found.size() > size) {
+            return CompletableFuture.completedFuture(new GroupsPageResponse(
+                    found.subList(0, size), found.get(size - 1).id()));
+        }
+        return page.next().isEmpty()
+                ? CompletableFuture.completedFuture(new GroupsPageResponse(found, ""))
+                : after(page.next());
+    }
+}
