@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -45,6 +46,10 @@ public final class ClientThrottle implements RequestHandler {
 
     @Override
     public void handle(RequestContext request) {
+        if (request.apiKey() == ApiKeys.ALTER_CLIENT_QUOTAS.id) {
+            // The image thread would apply the change only some time after the response.
+            request.beforeAnswer(response -> accounts.onImage(metadata.get(), Optional.empty()));
+        }
         // Before authentication all clients are ANONYMOUS, so one of them could delay the logins of all others.
         if ((accounts.isEmpty() && held.isEmpty()) || !request.connection().loggedIn()) {
             handlers.handle(request);

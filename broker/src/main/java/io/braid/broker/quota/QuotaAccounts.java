@@ -18,6 +18,7 @@ public final class QuotaAccounts {
     private final LongSupplier clockNs;
     private final TokenBuckets buckets;
     private volatile ClientQuotas quotas = ClientQuotas.NONE;
+    private long version = Long.MIN_VALUE; // of the latest image; guarded by this
 
     /** @param clockNs as {@link System#nanoTime} */
     public QuotaAccounts(LongSupplier clockNs, QuotaListener listener) {
@@ -26,10 +27,14 @@ public final class QuotaAccounts {
     }
 
     /** Applies the quotas of a newer image; {@code changes} is empty if they are unknown. */
-    public void onImage(ClusterImage image, Optional<ImageChanges> changes) {
+    public synchronized void onImage(ClusterImage image, Optional<ImageChanges> changes) {
+        if (image.version() <= version) {
+            return;
+        }
         if (changes.map(ImageChanges::configsChanged).orElse(true)) {
             quotas = ClientQuotas.of(image);
         }
+        version = image.version();
     }
 
     /** Returns whether an address may open another connection now, and charges the connection if so. */

@@ -120,6 +120,36 @@ class QuotasTest {
     }
 
     @Test
+    void httpReadsAndViewsGetOneBatchAndThenNothingUntilTheQuotaIsRemoved() throws Exception {
+        try (TestNode node = TestNode.start(data);
+                Admin admin = node.admin();
+                KafkaProducer<byte[], byte[]> producer = node.producer()) {
+            admin.createTopics(List.of(
+                            new NewTopic("t", 1, (short) 1),
+                            new NewTopic("all", 1, (short) 1).configs(Map.of("view.of", "t"))))
+                    .all()
+                    .get();
+            send(producer, 3);
+            Map<String, String> everybody = new HashMap<>();
+            everybody.put(ClientQuotaEntity.USER, null);
+            set(admin, everybody, "consumer_byte_rate", 1.0);
+            HttpCalls http = new HttpCalls(node.adminAddress());
+
+            assertThat(http.get("/v1/topics/t/records?from=earliest&limit=1")
+                            .json()
+                            .get("records"))
+                    .hasSize(1);
+            HttpCalls.Reply overQuota = http.get("/v1/topics/all/records?from=earliest");
+            assertThat(overQuota.status()).isEqualTo(429);
+            assertThat(overQuota.error()).isEqualTo("THROTTLING_QUOTA_EXCEEDED");
+
+            set(admin, everybody, "consumer_byte_rate", null);
+            assertThat(http.get("/v1/topics/all/records?from=earliest").json().get("records"))
+                    .hasSize(3);
+        }
+    }
+
+    @Test
     void anAddressMayOpenSoManyConnectionsASecond() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {

@@ -46,6 +46,7 @@ class ClientThrottleTest {
     private final List<RequestContext> served = new ArrayList<>();
     private long nowMs;
     private long handlingMs;
+    private long version;
     private final QuotaAccounts accounts =
             new QuotaAccounts(() -> nowMs * 1_000_000, (holder, quota, amount, rate, waitMs) -> {});
     private final ClientThrottle throttle = new ClientThrottle(
@@ -203,7 +204,7 @@ class ClientThrottleTest {
         MetadataRecord changed = new MetadataRecord.ConfigsChanged(
                 ConfigChange.CLIENT_QUOTAS, "user=<default>", Configs.of(Map.of(key, rate + ".0")));
         accounts.onImage(
-                rate == 0 ? ClusterImage.EMPTY : ClusterImage.EMPTY.apply(1, List.of(changed)), Optional.empty());
+                ClusterImage.EMPTY.apply(++version, rate == 0 ? List.of() : List.of(changed)), Optional.empty());
     }
 
     private void advance(long ms) {
@@ -259,12 +260,12 @@ class ClientThrottleTest {
             state = new ConnectionState(1, "PLAINTEXT", address, new Principal("User", user), loop.eventLoop());
         }
 
-        RequestContext request(ApiMessage body, int version, int bytes) {
-            return new RequestContext(state, body.apiKey(), (short) version, "app", body, bytes, this);
+        RequestContext request(ApiMessage body, int apiVersion, int bytes) {
+            return new RequestContext(state, body.apiKey(), (short) apiVersion, "app", body, bytes, this);
         }
 
-        RequestContext send(ApiMessage body, int version, int bytes) {
-            RequestContext request = request(body, version, bytes);
+        RequestContext send(ApiMessage body, int apiVersion, int bytes) {
+            RequestContext request = request(body, apiVersion, bytes);
             throttle.handle(request);
             return request;
         }
