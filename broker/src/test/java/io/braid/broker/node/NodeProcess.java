@@ -19,11 +19,13 @@ final class NodeProcess implements AutoCloseable {
 
     private final Process process;
     private final long readyMs;
+    private final String readyLine;
     private volatile boolean paused;
 
-    private NodeProcess(Process process, long readyMs) {
+    private NodeProcess(Process process, long readyMs, String readyLine) {
         this.process = process;
         this.readyMs = readyMs;
+        this.readyLine = readyLine;
     }
 
     /** Starts it with this JVM's class path and waits until it serves. */
@@ -57,7 +59,7 @@ final class NodeProcess implements AutoCloseable {
                 Thread drain = new Thread(() -> out.lines().forEach(l -> {}));
                 drain.setDaemon(true);
                 drain.start();
-                return new NodeProcess(process, (System.nanoTime() - started) / 1_000_000);
+                return new NodeProcess(process, (System.nanoTime() - started) / 1_000_000, line);
             }
         }
         throw new IOException("the node ended before it was ready");
@@ -66,6 +68,16 @@ final class NodeProcess implements AutoCloseable {
     /** Milliseconds from the start of the process to its ready line. */
     long readyMs() {
         return readyMs;
+    }
+
+    /** Returns the port of a node with one Kafka listener. */
+    int port() {
+        return Integer.parseInt(readyLine.replaceAll(".* kafka=[^ ]*:(\\d+) .*", "$1"));
+    }
+
+    /** Returns the host and port of the HTTP interface. */
+    String adminAddress() {
+        return readyLine.replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
     /** kill -9; returns when the process is gone. */

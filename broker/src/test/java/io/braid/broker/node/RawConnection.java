@@ -29,7 +29,11 @@ final class RawConnection implements AutoCloseable {
 
     /** Comes from another address of the loopback interface, such as 127.0.0.2. */
     RawConnection(TestNode node, String from) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), node.port(), InetAddress.getByName(from), 0);
+        this(node.port(), from);
+    }
+
+    RawConnection(int port, String from) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(from), 0);
         socket.setSoTimeout(60_000);
     }
 
@@ -40,10 +44,14 @@ final class RawConnection implements AutoCloseable {
     }
 
     void send(ApiKeys api, int version, ApiMessage request) throws IOException {
+        send(api, version, "test", request);
+    }
+
+    void send(ApiKeys api, int version, String clientId, ApiMessage request) throws IOException {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(api.id)
                 .setRequestApiVersion((short) version)
-                .setClientId("test");
+                .setClientId(clientId);
         ByteBuffer head = MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion((short) version))
                 .buffer();
         ByteBuffer body =
