@@ -475,9 +475,15 @@ public final class NodeKeys {
                     "For listeners whose protocol is `SASL_SSL` or `SASL_PLAINTEXT`; `listener.name.NAME.KEY` as above, and"
                             + " `listener.name.NAME.MECHANISM.KEY` for one mechanism of one listener.",
                     SaslKeys.all())
-            .section("TLS among nodes", "", TlsKeys.KEY, TlsKeys.CERTIFICATE, TlsKeys.AUTHORITY)
+            .section(
+                    "TLS among nodes",
+                    "",
+                    TlsKeys.KEY,
+                    TlsKeys.CERTIFICATE,
+                    TlsKeys.AUTHORITY,
+                    KafkaKeys.INTER_BROKER_SECURITY)
             .section("Access control", "", AccessKeys.AUTHORIZER, AccessKeys.SUPER_USERS, AccessKeys.ALLOW_WITHOUT_ACL)
-            .section("Only one value allowed", "", KafkaKeys.INTER_BROKER_SECURITY, KafkaKeys.REMOTE_STORAGE)
+            .section("Only one value allowed", "", KafkaKeys.REMOTE_STORAGE)
             .section(
                     "Defaults of topics' keys without effect",
                     "",

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,6 +196,22 @@ class NodeConfigSourcesTest {
         assertThat(config.listeners().controller()).isEqualTo(HostPort.parse(":29093"));
         assertThat(config.listeners().interBroker()).isEqualTo(HostPort.parse("0.0.0.0:0"));
         assertThat(config.listeners().interBrokerAdvertised()).isEqualTo(HostPort.parse("a:0"));
+    }
+
+    @Test
+    void kafkaListenerWithoutAHostAdvertisesTheMachinesName() throws Exception {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getCanonicalHostName();
+        } catch (UnknownHostException e) {
+            host = Assumptions.abort("the machine's name does not resolve");
+        }
+
+        NodeConfig config = NodeConfig.parse(
+                Map.of("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093", "controller.listener.names", "CONTROLLER"));
+
+        assertThat(config.listeners().advertised())
+                .containsExactly(new Listener("PLAINTEXT", new HostPort(host, 9092)));
     }
 
     private NodeConfigSources withJaasFile(String text, Map<String, String> settings) throws IOException {
