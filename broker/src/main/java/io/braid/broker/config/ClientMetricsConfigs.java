@@ -6,12 +6,12 @@ import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.setOf;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
+import io.braid.broker.pattern.ClientPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Subscriptions to the metrics of clients (resource CLIENT_METRICS, KIP-714). As on Kafka's brokers without a receiver of such
@@ -89,7 +89,7 @@ public final class ClientMetricsConfigs {
         int equals = text.indexOf('=');
         require(equals > 0
                 && CLIENT_PROPERTIES.contains(text.substring(0, equals).trim()));
-        var unused = Pattern.compile(text.substring(equals + 1).trim());
+        ClientPattern.checkJavaSyntax(text.substring(equals + 1).trim());
         return text;
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.pattern.ClientPattern;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -74,9 +75,10 @@ final class HeartbeatCheck {
             TopicPattern.compile(regex);
             return Refusal.NONE;
         } catch (IllegalArgumentException e) {
+            String quoted = regex.length() > ClientPattern.MAX_LENGTH ? "" : "`" + regex + "` ";
             return new Refusal(
                     Errors.INVALID_REGULAR_EXPRESSION,
-                    "SubscribedTopicRegex `" + regex + "` is not a valid regular expression: " + e.getMessage() + ".");
+                    "SubscribedTopicRegex " + quoted + "is not a valid regular expression: " + e.getMessage() + ".");
         }
     }
 

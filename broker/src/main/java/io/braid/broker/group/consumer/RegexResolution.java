@@ -103,7 +103,14 @@ final class RegexResolution implements Computation<GroupRequest> {
     }
 
     private Topics resolve(Expression expression, ImageChanges changes) {
-        TopicPattern pattern = TopicPattern.compile(expression.regex());
+        TopicPattern pattern;
+        try {
+            pattern = TopicPattern.compile(expression.regex());
+        } catch (IllegalArgumentException e) {
+            // An earlier release stored a pattern that exceeds the limits. The group keeps its topics but gets no new
+            // ones.
+            return keepTopics(expression);
+        }
         Map<String, List<String>> ofReaders = new HashMap<>();
         expression.readers().forEach((principal, describes) -> {
             List<String> known = expression.ofReaders().get(principal);
@@ -116,11 +123,28 @@ final class RegexResolution implements Computation<GroupRequest> {
         Collection<List<String>> parts = new ArrayList<>(ofReaders.values());
         if (!complete && expression.topics() != null) {
             // Some member was not heard since this broker has the group: what it may have been given stays.
-            parts.add(expression.topics().stream()
-                    .filter(topic -> image.topic(topic).isPresent())
-                    .toList());
+            parts.add(existing(expression));
         }
         return new Topics(union(parts), ofReaders);
+    }
+
+    private Topics keepTopics(Expression expression) {
+        List<String> topics = existing(expression);
+        Map<String, List<String>> ofReaders = new HashMap<>();
+        expression
+                .readers()
+                .forEach((principal, describes) -> ofReaders.put(
+                        principal, topics.stream().filter(describes).toList()));
+        return new Topics(topics, ofReaders);
+    }
+
+    /** Returns the topics from the previous resolution that still exist. */
+    private List<String> existing(Expression expression) {
+        return expression.topics() == null
+                ? List.of()
+                : expression.topics().stream()
+                        .filter(topic -> image.topic(topic).isPresent())
+                        .toList();
     }
 
     private static List<String> union(Collection<List<String>> parts) {

@@ -1,6 +1,5 @@
 package io.braid.broker.transaction.api;
 
-import com.google.re2j.PatternSyntaxException;
 import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
@@ -41,7 +40,7 @@ public final class ListTransactionsHandler
         TransactionFilter filter;
         try {
             filter = TransactionFilter.of(request, clockMs.getAsLong());
-        } catch (PatternSyntaxException e) {
+        } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
         }
         return transactions.list().thenApply(all -> {

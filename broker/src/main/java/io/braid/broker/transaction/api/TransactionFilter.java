@@ -1,19 +1,19 @@
 package io.braid.broker.transaction.api;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
+import io.braid.broker.pattern.ClientPattern;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 
 /** Which transactional ids a ListTransactions asks for. Immutable, as long as the request is. */
-record TransactionFilter(ListTransactionsRequestData request, Pattern pattern, long nowMs)
+record TransactionFilter(ListTransactionsRequestData request, ClientPattern pattern, long nowMs)
         implements Predicate<Described> {
 
-    /** @throws PatternSyntaxException for a regular expression that is none */
+    /** @throws IllegalArgumentException if the pattern is invalid or exceeds a limit */
     static TransactionFilter of(ListTransactionsRequestData request, long nowMs) {
         String text = request.transactionalIdPattern();
-        return new TransactionFilter(request, text == null || text.isEmpty() ? null : Pattern.compile(text), nowMs);
+        return new TransactionFilter(
+                request, text == null || text.isEmpty() ? null : ClientPattern.compile(text), nowMs);
     }
 
     @Override
