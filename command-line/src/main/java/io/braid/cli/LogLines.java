@@ -3,6 +3,10 @@ package io.braid.cli;
 import io.braid.log.inspect.InspectedEntry;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.DecompressionLimitException;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -10,11 +14,13 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Prints what was found in logs: a word and {@code name=value} pairs, or a JSON object with the word as {@code kind}. */
 final class LogLines {
+    /** Only the size of a larger key or value is printed, because escaping and formatting copy it many times. */
+    private static final long MAX_PRINTED_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
     private final Console console;
     private final boolean json;
 
@@ -79,25 +85,36 @@ final class LogLines {
     }
 
     void records(ByteBuffer batch) {
-        for (Record record :
-                MemoryRecords.readableRecords(batch.duplicate().position(0)).records()) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("offset", record.offset());
-            line.put("timestamp", record.timestamp());
-            put(line, "key", record.key());
-            put(line, "value", record.value());
-            line.put("headers", record.headers().length);
-            print("record", line);
+        try (RecordStream record = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+            while (record.next()) {
+                Map<String, Object> line = new LinkedHashMap<>();
+                line.put("offset", record.offset());
+                line.put("timestamp", record.timestamp());
+                put(line, "key", record);
+                put(line, "value", record);
+                line.put("headers", record.readVarint());
+                print("record", line);
+            }
+        } catch (DecompressionLimitException e) {
+            print("skipped", Map.of("reason", e.getMessage()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void put(Map<String, Object> line, String name, ByteBuffer bytes) {
-        if (bytes == null) {
+    private static void put(Map<String, Object> line, String name, RecordStream record) throws IOException {
+        int length = record.readVarint();
+        if (length < 0) {
             line.put(name, null);
             return;
         }
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.duplicate().get(copy);
+        if (length > MAX_PRINTED_BYTES) {
+            record.skip(length);
+            line.put(name + "Bytes", length);
+            return;
+        }
+        byte[] copy = new byte[length];
+        record.read(copy, length);
         try {
             line.put(
                     name,

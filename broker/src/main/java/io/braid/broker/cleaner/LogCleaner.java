@@ -155,6 +155,8 @@ public final class LogCleaner implements AutoCloseable {
             shards.onCompacted(shard, result);
             long nanos = System.nanoTime() - started;
             events.onScanned(shard, result, nanos);
+            result.skipped()
+                    .forEach(reason -> LOG.warn("event=compaction_skipped shard={} reason=\"{}\"", shard, reason));
             if (result.partitions() > 0) {
                 LOG.debug(
                         "event=compacted shard={} partitions={} records_read={} records_kept={} bytes_read={}"

@@ -124,6 +124,7 @@ public final class TopicConfigs {
                 effective(TopicKeys.RETENTION_MS, overrides, dynamic),
                 Math.max(-1, effective(TopicKeys.RETENTION_BYTES, overrides, dynamic)),
                 effective(TopicKeys.MAX_MESSAGE_BYTES, overrides, dynamic),
+                effective(TopicKeys.MAX_DECOMPRESSED_MESSAGE_BYTES, overrides, dynamic),
                 effective(TopicKeys.MIN_INSYNC_REPLICAS, overrides, dynamic),
                 effective(TopicKeys.TIMESTAMP_TYPE, overrides, dynamic).equals("LogAppendTime"),
                 effective(TopicKeys.TIMESTAMP_BEFORE_MAX_MS, overrides, dynamic),

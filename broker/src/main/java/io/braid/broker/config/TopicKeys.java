@@ -83,6 +83,12 @@ public final class TopicKeys {
     public static final ConfigKey<Integer> MAX_MESSAGE_BYTES = key(
                     "max.message.bytes", integer(0, Integer.MAX_VALUE), "", "bytes", TopicDefaultKeys.LARGEST_BATCH)
             .defaultFrom(TopicDefaultKeys.MESSAGE_MAX_BYTES);
+    public static final ConfigKey<Integer> MAX_DECOMPRESSED_MESSAGE_BYTES = key(
+            "max.decompressed.message.bytes",
+            integer(0, Integer.MAX_VALUE),
+            "2147483647",
+            "bytes",
+            "Largest record of a compressed batch, after decompression. A producer that exceeds it gets INVALID_RECORD.");
     public static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = key(
                     "min.insync.replicas",
                     integer(1, Short.MAX_VALUE),
@@ -185,6 +191,7 @@ public final class TopicKeys {
                     "What producers may send",
                     "",
                     MAX_MESSAGE_BYTES,
+                    MAX_DECOMPRESSED_MESSAGE_BYTES,
                     MIN_INSYNC_REPLICAS,
                     COMPRESSION,
                     TIMESTAMP_TYPE,
@@ -215,13 +222,6 @@ public final class TopicKeys {
                             .ignored(TopicDefaultKeys.NO_TIERS),
                     key("remote.log.delete.on.disable", bool(), "false", "", "Deletes the copy.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
-                    key(
-                                    "max.decompressed.message.bytes",
-                                    integer(0, Integer.MAX_VALUE),
-                                    "2147483647",
-                                    "bytes",
-                                    "Largest record, uncompressed.")
-                            .ignored("The largest batch is set by max.message.bytes."),
                     key("remote.copy.lag.ms", whole(-1, Long.MAX_VALUE), "0", "ms", "Age before a copy is made.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
                     key("remote.copy.lag.bytes", whole(-1, Long.MAX_VALUE), "0", "bytes", "Size before a copy is made.")

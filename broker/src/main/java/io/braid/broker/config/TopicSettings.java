@@ -23,6 +23,7 @@ public record TopicSettings(
         long retentionMs,
         long retentionBytes,
         int maxMessageBytes,
+        int maxDecompressedMessageBytes,
         int minInsyncReplicas,
         boolean logAppendTime,
         long timestampBeforeMaxMs,

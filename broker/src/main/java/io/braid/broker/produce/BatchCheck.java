@@ -51,7 +51,7 @@ final class BatchCheck {
         }
         RecordScan scan;
         try {
-            scan = RecordScan.of(records, at, size);
+            scan = RecordScan.of(records, at, size, rules.maxRecordBytes());
         } catch (InvalidRecordException e) {
             return CheckedBatch.refused(Errors.INVALID_RECORD, e.getMessage());
         }

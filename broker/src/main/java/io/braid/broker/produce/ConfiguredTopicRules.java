@@ -68,7 +68,8 @@ public final class ConfiguredTopicRules implements TopicRules {
                         s.timestampBeforeMaxMs(),
                         s.timestampAfterMaxMs(),
                         s.compact(),
-                        codec(s.compressionType())),
+                        codec(s.compressionType()),
+                        s.maxDecompressedMessageBytes()),
                 s.minInsyncReplicas());
     }
 

@@ -7,9 +7,6 @@ import org.apache.kafka.common.InvalidRecordException;
 
 /** The records of a compressed batch, of which no more than a small buffer is held at any time. For one batch and one thread. */
 final class PackedRecords {
-    /** A batch that unpacks to more is refused: it would take its consumers' memory. */
-    static final long MAX_UNPACKED_BYTES = 512L << 20;
-
     private static final int WINDOW_BYTES = 8192;
     /** More than the numbers before a key or a value take. */
     private static final int NUMBERS_BYTES = 32;
@@ -19,11 +16,13 @@ final class PackedRecords {
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(WINDOW_BYTES));
 
     private final InputStream unpacking;
+    private final int maxRecordBytes;
     private final byte[] unpacked = new byte[WINDOW_BYTES];
     private final ByteBuffer window = WINDOWS.get().clear().limit(0);
     private long unpackedBytes;
 
-    PackedRecords(InputStream unpacking) {
+    PackedRecords(InputStream unpacking, int maxRecordBytes) {
+        this.maxRecordBytes = maxRecordBytes;
         this.unpacking = unpacking;
     }
 
@@ -33,6 +32,10 @@ final class PackedRecords {
             int length = number();
             if (length < 0) {
                 throw new InvalidRecordException("record " + i + " says it has " + length + " bytes");
+            }
+            if (length > maxRecordBytes) {
+                throw new InvalidRecordException("record " + i + " decompresses to " + length
+                        + " bytes, max.decompressed.message.bytes=" + maxRecordBytes);
             }
             if (has(length)) {
                 int from = window.position();
@@ -111,8 +114,9 @@ final class PackedRecords {
             unpackedBytes += Math.max(0, read);
         }
         window.flip();
-        if (unpackedBytes > MAX_UNPACKED_BYTES) {
-            throw new InvalidRecordException("the batch unpacks to more than " + MAX_UNPACKED_BYTES + " bytes");
+        if (unpackedBytes > BatchRules.MAX_DECOMPRESSED_BYTES) {
+            throw new InvalidRecordException(
+                    "the batch decompresses to more than " + BatchRules.MAX_DECOMPRESSED_BYTES + " bytes");
         }
         return window.remaining() >= bytes;
     }

@@ -2,17 +2,15 @@ package io.braid.broker.produce;
 
 import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
+import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /** The rules of a topic that concern single records, and what the broker changes in a batch. Stateless; any thread. */
 final class RecordRules {
@@ -90,10 +88,10 @@ final class RecordRules {
         List<CheckedBatch.BadRecord> bad = new ArrayList<>();
         Errors error = Errors.INVALID_RECORD;
         String message = "records of a compacted topic need a key";
-        try (CloseableIterator<Record> records = only(batch).skipKeyValueIterator(BufferSupplier.NO_CACHING)) {
-            for (int i = 0; records.hasNext() && bad.size() < MAX_BAD_RECORDS; i++) {
-                Record record = records.next();
-                if (rules.keysRequired() && !record.hasKey()) {
+        try (RecordStream record =
+                new RecordStream(batch, batch.position(), Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
+            for (int i = 0; bad.size() < MAX_BAD_RECORDS && record.next(); i++) {
+                if (rules.keysRequired() && record.readVarint() < 0) {
                     bad.add(new CheckedBatch.BadRecord(i, null));
                 } else if (!rules.logAppendTime()
                         && (isTooOld(record.timestamp(), rules, nowMs) || isTooNew(record.timestamp(), rules, nowMs))) {
@@ -102,6 +100,8 @@ final class RecordRules {
                     bad.add(new CheckedBatch.BadRecord(i, message));
                 }
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return CheckedBatch.refused(error, message, bad);
     }
@@ -112,9 +112,5 @@ final class RecordRules {
                         + rules.timestampBeforeMaxMs() + " behind the broker's " + nowMs
                 : "timestamp " + timestamp + " is more than message.timestamp.after.max.ms="
                         + rules.timestampAfterMaxMs() + " ahead of the broker's " + nowMs;
-    }
-
-    private static MutableRecordBatch only(ByteBuffer batch) {
-        return MemoryRecords.readableRecords(batch.slice()).batchIterator().next();
     }
 }

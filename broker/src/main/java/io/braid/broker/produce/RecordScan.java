@@ -1,11 +1,12 @@
 package io.braid.broker.produce;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
+import io.braid.protocol.records.DecompressionLimitException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.xerial.snappy.SnappyError;
@@ -40,9 +41,10 @@ final class RecordScan {
     /**
      * Reads the records of a batch whose header is known to be sound.
      *
+     * @param maxRecordBytes the largest decompressed record of a compressed batch
      * @throws InvalidRecordException they cannot be read, or are others than the header says
      */
-    static RecordScan of(ByteBuffer batch, int at, int sizeInBytes) {
+    static RecordScan of(ByteBuffer batch, int at, int sizeInBytes, int maxRecordBytes) {
         RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         int count = BatchHeader.count(batch, at);
@@ -52,7 +54,7 @@ final class RecordScan {
             if (codec == CompressionType.NONE) {
                 scan.readOpen(batch, from, end, count);
             } else {
-                scan.readPacked(batch.duplicate().limit(end).position(from), codec, count);
+                scan.readPacked(batch.duplicate().limit(end).position(from), codec, count, maxRecordBytes);
             }
         } catch (IndexOutOfBoundsException e) {
             throw new InvalidRecordException("the records are cut off", e);
@@ -100,15 +102,12 @@ final class RecordScan {
         }
     }
 
-    private void readPacked(ByteBuffer payload, CompressionType codec, int count) {
-        if (codec == CompressionType.SNAPPY) {
-            SnappyFraming.check(payload).ifPresent(bad -> {
-                throw new InvalidRecordException(bad);
-            });
-        }
+    private void readPacked(ByteBuffer payload, CompressionType codec, int count, int maxRecordBytes) {
         try (InputStream unpacking =
-                Compression.of(codec).build().wrapForInput(payload, BatchHeader.MAGIC, BufferSupplier.NO_CACHING)) {
-            new PackedRecords(unpacking).readInto(this, count);
+                Decompression.open(codec, payload, Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
+            new PackedRecords(unpacking, maxRecordBytes).readInto(this, count);
+        } catch (DecompressionLimitException e) {
+            throw new InvalidRecordException(e.getMessage(), e);
         } catch (InvalidRecordException e) {
             throw e;
         } catch (IOException | RuntimeException | SnappyError e) {

@@ -217,7 +217,7 @@ final class BatchPacker {
     /**
      * Adds a batch as it is stored, but for its offset; false when there is no room for it.
      *
-     * @param stored holds it at an index, in an array
+     * @param stored holds it at an index
      */
     boolean addWhole(long offset, ByteBuffer stored, int at, int length) {
         int size = size();
@@ -226,7 +226,11 @@ final class BatchPacker {
         }
         end();
         int start = answer().writerIndex();
-        answer.writeBytes(stored.array(), stored.arrayOffset() + at, length);
+        if (stored.hasArray()) {
+            answer.writeBytes(stored.array(), stored.arrayOffset() + at, length);
+        } else {
+            answer.writeBytes(stored.slice(at, length));
+        }
         BatchHeader.setBaseOffset(answer.nioBuffer(start, Long.BYTES), 0, offset);
         return true;
     }

@@ -6,22 +6,22 @@ import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Looks through what a view shows of a shard for a time. Used by one thread. */
-final class TimestampSearch implements LogOrderReader.Sink, RawRecords.Sink {
+final class TimestampSearch implements LogOrderReader.Sink {
     /** In place of a time: the greatest that there is. */
     static final long GREATEST = Long.MAX_VALUE;
 
     private static final int PIECE_BYTES = 64 << 20;
 
     private final long wantedMs;
-    private final RawRecords records = new RawRecords();
+    private final BufferSupplier buffers = BufferSupplier.create();
     private Optional<OffsetAndTimestamp> found = Optional.empty();
-    private OrderedBatch batch;
     private LogStarts starts = LogStarts.ZERO;
-    private long logStart;
 
     /** @param wantedMs finds the first record that is as young or younger */
     TimestampSearch(long wantedMs) {
@@ -52,32 +52,25 @@ final class TimestampSearch implements LogOrderReader.Sink, RawRecords.Sink {
         if (BatchHeader.isControl(next.bytes(), next.at()) || youngest < atLeast()) {
             return true;
         }
-        batch = next;
-        logStart = starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition());
-        return records.forEach(next.bytes(), next.at(), next.sizeBytes(), this);
+        long logStart = starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition());
+        try (RecordStream record = RecordStream.ofStored(next.bytes(), next.at(), buffers)) {
+            while (record.next()) {
+                if (record.timestamp() >= atLeast() && record.offset() >= logStart) {
+                    found = Optional.of(new OffsetAndTimestamp(
+                            next.offset() + record.offsetDelta(),
+                            record.timestamp(),
+                            BatchHeader.leaderEpoch(next.bytes(), next.at())));
+                    if (wantedMs != GREATEST) {
+                        return false;
+                    }
+                }
+            }
+        }
+        return true;
     }
 
     /** What a record must have to be of interest now. */
     private long atLeast() {
         return wantedMs == GREATEST ? found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE) + 1 : wantedMs;
-    }
-
-    /** False for the record that was looked for, if it is the first one. */
-    @Override
-    public boolean take(byte[] bytes, int from, int to) {
-        VarintReader numbers = new VarintReader(bytes, from + 1);
-        long timestamp = BatchHeader.isLogAppendTime(batch.bytes(), batch.at())
-                ? BatchHeader.maxTimestamp(batch.bytes(), batch.at())
-                : BatchHeader.baseTimestamp(batch.bytes(), batch.at()) + numbers.readLong();
-        if (BatchHeader.isLogAppendTime(batch.bytes(), batch.at())) {
-            numbers.readLong();
-        }
-        int offsetDelta = numbers.readInt();
-        if (timestamp < atLeast() || BatchHeader.baseOffset(batch.bytes(), batch.at()) + offsetDelta < logStart) {
-            return true;
-        }
-        found = Optional.of(new OffsetAndTimestamp(
-                batch.offset() + offsetDelta, timestamp, BatchHeader.leaderEpoch(batch.bytes(), batch.at())));
-        return wantedMs == GREATEST;
     }
 }

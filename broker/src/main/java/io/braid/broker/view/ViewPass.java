@@ -4,19 +4,26 @@ import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Takes the batches that a view shows, in the order of the log, into one answer. Used by one thread. */
-final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
+final class ViewPass implements LogOrderReader.Sink {
+    private static final int FIRST_BUFFER_BYTES = 4096;
+
     private final BatchPacker packer;
     private final ShownTopics topics;
     private final LogStarts starts;
     private final ViewTransactions transactions;
     private final boolean asStored;
-    private final RawRecords records = new RawRecords();
+    private final BufferSupplier buffers = BufferSupplier.create();
     private final SourceHeaders headers = new SourceHeaders();
+
+    /** Holds the current record of a compressed batch. */
+    private byte[] decompressed = new byte[0];
 
     private long nextOffset;
     private boolean stopped;
@@ -122,21 +129,67 @@ final class ViewPass implements LogOrderReader.Sink, RawRecords.Sink {
         baseOffset = BatchHeader.baseOffset(stored, at);
         baseTimestamp = BatchHeader.baseTimestamp(stored, at);
         appendTime = BatchHeader.isLogAppendTime(stored, at) ? BatchHeader.maxTimestamp(stored, at) : -1;
-        return records.forEach(stored, at, next.sizeBytes(), this);
+        return BatchHeader.compression(stored, at) == 0 ? takePlain(stored, at) : takeCompressed(next);
     }
 
-    @Override
-    public boolean take(byte[] bytes, int from, int to) {
-        VarintReader numbers = new VarintReader(bytes, from + 1);
-        long timestampDelta = numbers.readLong();
-        int offsetDelta = numbers.readInt();
-        long offset = firstOffset + offsetDelta;
-        if (offset < nextOffset || baseOffset + offsetDelta < logStart) {
+    private boolean takePlain(ByteBuffer batch, int at) {
+        VarintReader numbers = new VarintReader(batch.array(), batch.arrayOffset() + at + BatchHeader.SIZE);
+        for (int left = BatchHeader.count(batch, at); left > 0; left--) {
+            int length = numbers.readInt();
+            int end = numbers.position() + length;
+            numbers.position(numbers.position() + 1); // attributes
+            long timestampDelta = numbers.readLong();
+            int offsetDelta = numbers.readInt();
+            long timestamp = appendTime >= 0 ? appendTime : baseTimestamp + timestampDelta;
+            if (isWanted(offsetDelta) && !add(offsetDelta, timestamp, batch.array(), numbers.position(), end)) {
+                return false;
+            }
+            numbers.position(end);
+        }
+        return true;
+    }
+
+    private boolean takeCompressed(OrderedBatch next) throws IOException {
+        LargeRecord large = null;
+        try (RecordStream record = RecordStream.ofStored(next.bytes(), next.at(), buffers)) {
+            while (large == null && record.next()) {
+                if (!isWanted(record.offsetDelta())) {
+                    continue;
+                }
+                int length = record.remaining();
+                if (length <= LargeRecord.MIN_BYTES) {
+                    if (decompressed.length < length) {
+                        decompressed = new byte[Math.max(FIRST_BUFFER_BYTES, length)];
+                    }
+                    record.read(decompressed, length);
+                    if (!add(record.offsetDelta(), record.timestamp(), decompressed, 0, length)) {
+                        return false;
+                    }
+                } else if (packer.isEmpty()) {
+                    large = LargeRecord.measure(record);
+                } else {
+                    return false; // the next response starts with it
+                }
+            }
+        }
+        if (large == null) {
             return true;
         }
-        long timestamp = appendTime >= 0 ? appendTime : baseTimestamp + timestampDelta;
-        boolean taken = packer.add(
-                offset, leaderEpoch, timestamp, bytes, numbers.position(), to, headers, baseOffset + offsetDelta);
+        ByteBuffer batch = large.toBatch(next, headers, buffers);
+        long offset = firstOffset + large.offsetDelta();
+        packer.addWhole(offset, batch, 0, batch.limit());
+        nextOffset = offset + 1;
+        return false; // a large record ends the response
+    }
+
+    private boolean isWanted(int offsetDelta) {
+        return firstOffset + offsetDelta >= nextOffset && baseOffset + offsetDelta >= logStart;
+    }
+
+    /** Adds a record whose key starts at {@code from}; returns false if the response is full. */
+    private boolean add(int offsetDelta, long timestamp, byte[] bytes, int from, int to) {
+        long offset = firstOffset + offsetDelta;
+        boolean taken = packer.add(offset, leaderEpoch, timestamp, bytes, from, to, headers, baseOffset + offsetDelta);
         if (taken) {
             nextOffset = offset + 1;
         }

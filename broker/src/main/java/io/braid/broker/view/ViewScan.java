@@ -7,10 +7,11 @@ import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.SegmentSpan;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.BitSet;
 import java.util.Optional;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Walks over a view's batches in a shard's log, forwards or backwards, within a budget. It skips known gaps and segments whose index has none of the view's
@@ -179,13 +180,15 @@ final class ViewScan {
     /** Visits the records of a batch in which compaction has left holes. */
     private static boolean visitEachRecord(OrderedBatch batch, long from, long to, BatchVisitor visitor)
             throws IOException {
-        List<Long> offsets = new ArrayList<>();
-        new RawRecords().forEach(batch.bytes(), batch.at(), batch.sizeBytes(), (bytes, start, end) -> {
-            VarintReader numbers = new VarintReader(bytes, start + 1);
-            numbers.readLong(); // the timestamp delta
-            return offsets.add(batch.offset() + numbers.readInt());
-        });
-        for (long offset : offsets) {
+        // Collect the offsets first: the visitor may decompress the batch, and a thread may hold only one stream.
+        BitSet deltas = new BitSet();
+        try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
+            while (record.next()) {
+                deltas.set(record.offsetDelta());
+            }
+        }
+        for (int delta = deltas.nextSetBit(0); delta >= 0; delta = deltas.nextSetBit(delta + 1)) {
+            long offset = batch.offset() + delta;
             if (offset >= from && offset < to && !visitor.visit(batch, offset, offset + 1)) {
                 return false;
             }

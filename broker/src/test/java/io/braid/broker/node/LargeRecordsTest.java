@@ -45,6 +45,12 @@ class LargeRecordsTest {
     private final Properties client = new Properties();
 
     @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Size of a record batch, regardless of `max.message.bytes`",
+            value = EntryBatch.MAX_BATCH_BYTES,
+            unit = "bytes",
+            error = "`MESSAGE_TOO_LARGE`")
     void recordsOfManyMebibytesComeBackAfterAKill() throws Exception {
         int port;
         try (ServerSocket free = new ServerSocket()) {

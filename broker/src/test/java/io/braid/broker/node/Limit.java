@@ -13,7 +13,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @Repeatable(Limit.Several.class)
-@interface Limit {
+public @interface Limit {
 
     /** What a limit applies to. */
     enum Kind {

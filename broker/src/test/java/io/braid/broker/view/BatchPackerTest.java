@@ -2,8 +2,8 @@ package io.braid.broker.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.records.RecordStream;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +20,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,17 +55,19 @@ class BatchPackerTest {
 
     /** Adds the records of a stored batch, which get offsets from {@code offset} on; returns how many found room. */
     private static int pack(BatchPacker packer, ByteBuffer stored, long offset, int epoch) throws IOException {
-        int[] taken = new int[1];
-        new RawRecords().forEach(stored, 0, stored.limit(), (bytes, from, to) -> {
-            VarintReader numbers = new VarintReader(bytes, from + 1);
-            long timestamp = BatchHeader.baseTimestamp(stored, 0) + numbers.readLong();
-            int delta = numbers.readInt();
-            boolean room =
-                    packer.add(offset + delta, epoch, timestamp, bytes, numbers.position(), to, HEADERS, 40L + delta);
-            taken[0] += room ? 1 : 0;
-            return room;
-        });
-        return taken[0];
+        int taken = 0;
+        try (RecordStream record = RecordStream.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
+            for (; record.next(); taken++) {
+                byte[] bytes = new byte[record.remaining()];
+                record.read(bytes, bytes.length);
+                int delta = record.offsetDelta();
+                if (!packer.add(
+                        offset + delta, epoch, record.timestamp(), bytes, 0, bytes.length, HEADERS, 40L + delta)) {
+                    break;
+                }
+            }
+        }
+        return taken;
     }
 
     private static List<MutableRecordBatch> batches(FetchedRecords found) {

@@ -1,11 +1,12 @@
 package io.braid.client.consumer;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
+import io.braid.protocol.records.DecompressionLimitException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -19,7 +20,9 @@ final class RecordBodies {
     private static final byte[] NOTHING = {};
     private static final int MAX_VARINT_BYTES = 5;
     private static final int WINDOW_BYTES = 16 << 10;
-    private static final int MAX_RECORD_BYTES = 1 << 30;
+    /** The window and the deserializer each hold a copy of a decompressed record. */
+    private static final int MAX_DECOMPRESSED_RECORD_BYTES =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 3);
 
     private final InputStream unpacked; // null when the batch is not compressed
     private byte[] unpackedBytes; // under the window, when the batch is compressed
@@ -38,16 +41,15 @@ final class RecordBodies {
     }
 
     /** @param bytes of the whole batch, all of which are in the buffer */
-    static RecordBodies of(ByteBuffer buffer, int batch, int bytes, BufferSupplier buffers) {
+    static RecordBodies of(ByteBuffer buffer, int batch, int bytes, BufferSupplier buffers) throws IOException {
         int codec = BatchHeader.compression(buffer, batch);
         int from = batch + BatchHeader.SIZE;
-        if (codec == CompressionType.NONE.id) {
+        if (codec == CompressionType.NONE.id || BatchHeader.count(buffer, batch) == 0) {
             return new RecordBodies(buffer.duplicate(), NOTHING, from, batch + bytes, null);
         }
         ByteBuffer packed =
                 buffer.duplicate().position(from).limit(batch + bytes).slice();
-        InputStream in =
-                Compression.of(CompressionType.forId(codec)).build().wrapForInput(packed, BatchHeader.MAGIC, buffers);
+        InputStream in = Decompression.open(CompressionType.forId(codec), packed, Decompression.Source.FETCH, buffers);
         byte[] window = new byte[WINDOW_BYTES];
         return new RecordBodies(ByteBuffer.wrap(window), window, 0, 0, in);
     }
@@ -62,8 +64,12 @@ final class RecordBodies {
         fill(MAX_VARINT_BYTES, false);
         window.limit(end).position(at).order(ByteOrder.BIG_ENDIAN);
         int size = ByteUtils.readVarint(window);
-        if (size < 0 || size > MAX_RECORD_BYTES) {
+        if (size < 0) {
             throw new IOException("a record of " + size + " bytes");
+        }
+        if (unpacked != null && size > MAX_DECOMPRESSED_RECORD_BYTES) {
+            throw new DecompressionLimitException("a record decompresses to " + size
+                    + " bytes; the limit for this heap is " + MAX_DECOMPRESSED_RECORD_BYTES + ". Use a larger heap");
         }
         at = window.position();
         fill(size, true);
@@ -96,7 +102,7 @@ final class RecordBodies {
         int readable = end - at;
         byte[] from = unpackedBytes;
         if (bytes > from.length) {
-            unpackedBytes = new byte[Math.max(bytes, 2 * from.length)];
+            unpackedBytes = new byte[(int) Math.max(bytes, Math.min(MAX_DECOMPRESSED_RECORD_BYTES, 2L * from.length))];
             window = ByteBuffer.wrap(unpackedBytes);
         }
         System.arraycopy(from, at, unpackedBytes, 0, readable);

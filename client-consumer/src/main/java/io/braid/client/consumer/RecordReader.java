@@ -2,6 +2,7 @@ package io.braid.client.consumer;
 
 import io.braid.client.RecordHeader;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.DecompressionLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,6 +20,9 @@ import org.xerial.snappy.SnappyError;
  * gaps, offsets jump. Owned by whoever took the chunk.
  */
 final class RecordReader {
+    /** A header of two bytes needs about 100 bytes of heap, so this many need a fifth of it. */
+    private static final long MAX_HEADERS = Runtime.getRuntime().maxMemory() / 500;
+
     private final Chunk chunk;
     private final ByteBuffer buffer;
     private final boolean checkCrc;
@@ -76,6 +80,8 @@ final class RecordReader {
             }
         } catch (UnreadableRecordException e) {
             throw e;
+        } catch (DecompressionLimitException e) {
+            throw unreadable(e.getMessage(), e);
         } catch (IOException | RuntimeException | SnappyError | LinkageError e) { // a codec's library may be missing
             throw unreadable("a batch cannot be unpacked", e);
         }
@@ -90,7 +96,7 @@ final class RecordReader {
     }
 
     /** Stops before the next batch that has records to read; false when there is none. */
-    private boolean openBatch() {
+    private boolean openBatch() throws IOException {
         while (nextBatch < buffer.limit()) {
             batch = nextBatch;
             int bytes = BatchHeader.sizeInBytes(buffer, batch);
@@ -109,7 +115,7 @@ final class RecordReader {
         return false;
     }
 
-    private void open(int bytes) {
+    private void open(int bytes) throws IOException {
         if (checkCrc && !BatchHeader.verifyCrc(buffer, batch, bytes)) {
             throw unreadable("a batch does not fit its CRC", null);
         }
@@ -193,7 +199,7 @@ final class RecordReader {
         if (count == 0) {
             return List.of();
         }
-        if (count < 0 || count > body.remaining()) {
+        if (count < 0 || count > Math.min(MAX_HEADERS, body.remaining())) {
             throw new IOException(count + " headers");
         }
         List<RecordHeader> headers = new ArrayList<>(count);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.BatchWriter;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -158,6 +160,20 @@ class RecordReaderTest {
     private static final class CrcFix {
         static void fix(ByteBuffer batch) {
             batch.putInt(17, BatchHeader.computeCrc(batch, 0, BatchHeader.sizeInBytes(batch, 0)));
+        }
+    }
+
+    @Test
+    void recordThatDeclaresMoreThanTheHeapIsUnreadable() throws IOException {
+        ByteBuffer header = plain(0, "a").slice(0, BatchHeader.SIZE);
+        try (BatchWriter out = new BatchWriter(header, CompressionType.GZIP, 1024, 1024)) {
+            out.writeVarint(1 << 30);
+            RecordReader reader =
+                    new RecordReader(chunk(0, List.of(), out.finish().orElseThrow()), true, false);
+
+            assertThatThrownBy(reader::next)
+                    .isInstanceOf(UnreadableRecordException.class)
+                    .hasMessageContaining("larger heap");
         }
     }
 

@@ -1,15 +1,18 @@
 package io.braid.log.compact;
 
+import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.BatchWriter;
+import io.braid.protocol.records.Decompression;
+import io.braid.protocol.records.DecompressionLimitException;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Optional;
-import java.util.OptionalLong;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetention;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetentionResult;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
@@ -20,24 +23,21 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * <p>A tombstone that is met for the first time gives its batch a <em>delete horizon</em> of now plus
  * {@code delete.retention.ms}, kept in the base timestamp with an attribute that says so (KIP-534); it goes in a pass after that.
  * Records without a key have no place in a compacted topic and go; only topics that were not compacted before have any. An abort
- * marker expires like a tombstone, by {@link #expireMarker}; other control batches stay. Owned by one thread.
+ * marker expires like a tombstone, by {@link #expireMarker}; other control batches stay.
+ *
+ * <p>Records are streamed, so their size does not matter: one pass selects the survivors and a second copies them. A batch that exceeds a
+ * memory limit stays unchanged, and so do all later tombstones, which may supersede its records. Owned by one thread.
  */
 final class BatchCleaner {
-    private static final double ROOM = 1.25;
-
-    /** Of a batch from this size on the keys are looked at first: often all of its records stay, or none. */
-    static final int LARGE_BYTES = 64 << 10;
-
     /** So far ahead a time can be told. */
     private static final long MAX_RETENTION_MS = Long.MAX_VALUE / 4;
 
     private final BufferSupplier decompression;
-    private final RecordFilter filter;
     private final OffsetMap latest;
     private final long mappedTo;
     private final long nowMs;
-    private ByteBuffer output = ByteBuffer.allocate(64 << 10);
-    private boolean keepEmpty;
+    private final long newHorizonMs;
+    private String skipped;
     private long recordsRead;
     private long recordsKept;
 
@@ -54,26 +54,7 @@ final class BatchCleaner {
         this.latest = latest;
         this.mappedTo = mappedTo;
         this.nowMs = nowMs;
-        this.filter = new RecordFilter(nowMs, Math.min(deleteRetentionMs, MAX_RETENTION_MS)) {
-            @Override
-            protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
-                return new BatchRetentionResult(
-                        keepEmpty ? BatchRetention.RETAIN_EMPTY : BatchRetention.DELETE_EMPTY, batch.isControlBatch());
-            }
-
-            @Override
-            protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-                if (record.offset() > mappedTo || batch.isControlBatch()) {
-                    return true;
-                }
-                if (!isLatest(record.offset(), record.hasKey() ? record.key() : null)) {
-                    return false;
-                }
-                return record.hasValue()
-                        || batch.deleteHorizonMs().isEmpty()
-                        || nowMs < batch.deleteHorizonMs().getAsLong();
-            }
-        };
+        this.newHorizonMs = nowMs + Math.min(deleteRetentionMs, MAX_RETENTION_MS);
     }
 
     /**
@@ -81,23 +62,18 @@ final class BatchCleaner {
      *
      * @param batch between position and limit; left as it is
      * @param keepHeader whether the batch stays, without records, when none of them does
-     * @return the batch, or what is left of it, valid until the next call; empty when nothing is
+     * @return the batch, or what is left of it; empty when nothing is
      */
-    public Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) {
-        MemoryRecords records = MemoryRecords.readableRecords(batch.slice());
-        if (records.batches().iterator().next().isControlBatch()) {
+    public Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) throws IOException {
+        if (BatchHeader.isControl(batch, batch.position())) {
             return Optional.of(batch);
         }
-        Fates fates = batch.remaining() < LARGE_BYTES ? new Fates() : fates(batch);
-        if (fates.areOne()) {
-            recordsRead += fates.stay + fates.go;
-            recordsKept += fates.stay;
-            if (fates.go == 0) {
-                return Optional.of(batch);
-            }
-            return keepHeader ? Optional.of(header(records.batches().iterator().next())) : Optional.empty();
+        try {
+            return filter(batch, keepHeader);
+        } catch (DecompressionLimitException e) {
+            skipped = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + e.getMessage();
+            return Optional.of(batch);
         }
-        return filtered(batch, keepHeader);
     }
 
     /**
@@ -106,77 +82,111 @@ final class BatchCleaner {
      *
      * @param keep whether the marker must stay even if its horizon has passed
      */
-    Optional<ByteBuffer> expireMarker(ByteBuffer marker, boolean keep) {
-        OptionalLong horizonMs = MemoryRecords.readableRecords(marker.slice())
-                .batches()
-                .iterator()
-                .next()
-                .deleteHorizonMs();
-        if (horizonMs.isEmpty()) {
-            return filtered(marker, true);
+    Optional<ByteBuffer> expireMarker(ByteBuffer marker, boolean keep) throws IOException {
+        if (!hasHorizon(marker)) {
+            return filter(marker, true);
         }
-        return keep || nowMs < horizonMs.getAsLong() ? Optional.of(marker) : Optional.empty();
+        return keep || !isPastHorizon(marker) ? Optional.of(marker) : Optional.empty();
     }
 
-    private Optional<ByteBuffer> filtered(ByteBuffer batch, boolean keepHeader) {
-        MemoryRecords records = MemoryRecords.readableRecords(batch.slice());
-        keepEmpty = keepHeader;
-        if (output.capacity() < batch.remaining() * ROOM) {
-            output = ByteBuffer.allocate((int) (batch.remaining() * ROOM));
+    private static boolean hasHorizon(ByteBuffer batch) {
+        return (BatchHeader.attributes(batch, batch.position()) & BatchHeader.DELETE_HORIZON_FLAG) != 0;
+    }
+
+    private boolean isPastHorizon(ByteBuffer batch) {
+        return hasHorizon(batch) && nowMs >= BatchHeader.baseTimestamp(batch, batch.position());
+    }
+
+    private Optional<ByteBuffer> filter(ByteBuffer batch, boolean keepHeader) throws IOException {
+        int count = BatchHeader.count(batch, batch.position());
+        Survivors survivors = select(batch);
+        int kept = survivors.indexes.cardinality();
+        ByteBuffer left;
+        if (kept == 0) {
+            left = keepHeader ? header(batch) : null;
+        } else {
+            left = kept == count && (hasHorizon(batch) || !survivors.expire) ? batch : rewrite(batch, survivors);
         }
-        output.clear();
-        MemoryRecords.FilterResult result = records.filterTo(filter, output, decompression, Integer.MAX_VALUE);
-        recordsRead += result.messagesRead();
-        recordsKept += result.messagesRetained();
-        ByteBuffer left = result.outputBuffer().flip();
-        return left.hasRemaining() ? Optional.of(left) : Optional.empty();
+        recordsRead += count;
+        recordsKept += kept;
+        return Optional.ofNullable(left);
+    }
+
+    /** The records of a batch that stay. */
+    private static final class Survivors {
+        private final BitSet indexes = new BitSet();
+        private long firstTimestamp;
+        private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
+        /** Whether they include a tombstone or a marker, which needs a delete horizon. */
+        private boolean expire;
+
+        void add(int index, long timestamp, boolean expires) {
+            firstTimestamp = indexes.isEmpty() ? timestamp : firstTimestamp;
+            maxTimestamp = Math.max(maxTimestamp, timestamp);
+            expire |= expires;
+            indexes.set(index);
+        }
+    }
+
+    private Survivors select(ByteBuffer batch) throws IOException {
+        Survivors survivors = new Survivors();
+        boolean marker = BatchHeader.isControl(batch, batch.position());
+        boolean removesTombstones = skipped == null && isPastHorizon(batch);
+        try (RecordStream record = RecordStream.ofStored(batch, batch.position(), decompression)) {
+            for (int i = 0; record.next(); i++) {
+                int keyBytes = record.readVarint();
+                boolean newest = keyBytes >= 0 && record.offset() >= latest.get(record, keyBytes);
+                boolean tombstone = record.readVarint() < 0;
+                if (marker || record.offset() > mappedTo || (newest && !(tombstone && removesTombstones))) {
+                    survivors.add(i, record.timestamp(), marker || tombstone);
+                }
+            }
+        }
+        return survivors;
+    }
+
+    private ByteBuffer rewrite(ByteBuffer batch, Survivors survivors) throws IOException {
+        int at = batch.position();
+        long baseTimestamp = survivors.expire ? newHorizonMs : survivors.firstTimestamp;
+        if (hasHorizon(batch)) {
+            baseTimestamp = BatchHeader.baseTimestamp(batch, at);
+        }
+        // A batch can grow: a delete horizon lengthens its timestamps, and the producer may have compressed it better.
+        int maxBytes = (int)
+                Math.min(EntryBatch.MAX_BATCH_BYTES, Math.max(Decompression.BUDGET_BYTES, 3L * batch.remaining()));
+        CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
+        try (RecordStream record = RecordStream.ofStored(batch, at, decompression);
+                BatchWriter out =
+                        new BatchWriter(batch.slice(at, BatchHeader.SIZE), codec, batch.remaining(), maxBytes)) {
+            for (int i = 0; i < survivors.indexes.length() && !out.isFull() && record.next(); i++) {
+                if (survivors.indexes.get(i)) {
+                    out.startRecord(record.timestamp() - baseTimestamp, record.offsetDelta(), record.remaining());
+                    record.transfer(record.remaining(), out);
+                }
+            }
+            ByteBuffer left = out.finish()
+                    .orElseThrow(() ->
+                            new DecompressionLimitException("the compacted batch would exceed " + maxBytes + " bytes"));
+            int flags = survivors.expire ? BatchHeader.DELETE_HORIZON_FLAG : 0;
+            BatchHeader.setRecords(
+                    left, 0, flags, baseTimestamp, survivors.maxTimestamp, survivors.indexes.cardinality());
+            return left;
+        } catch (OutOfMemoryError e) { // direct memory is exhausted; the next round repeats the pass
+            throw new IOException("not enough memory to compact a batch of " + batch.remaining() + " bytes", e);
+        }
     }
 
     /** What stays of a batch of which all records go: its header, or nothing. */
     public Optional<ByteBuffer> withoutRecords(ByteBuffer batch, boolean keepHeader) {
         recordsRead += BatchHeader.count(batch, batch.position());
-        RecordBatch read = MemoryRecords.readableRecords(batch.slice())
-                .batches()
-                .iterator()
-                .next();
-        return keepHeader ? Optional.of(header(read)) : Optional.empty();
-    }
-
-    private boolean isLatest(long offset, ByteBuffer key) {
-        return key != null && offset >= latest.get(key);
-    }
-
-    /** What becomes of a batch's records. */
-    private static final class Fates {
-        private int stay;
-        private int go;
-        /** Newest of their keys; whether they stay is a matter of time. */
-        private int tombstones;
-
-        /** Whether all records stay, or all go; false when nothing was looked at. */
-        boolean areOne() {
-            return tombstones == 0 && (stay == 0) != (go == 0);
-        }
-    }
-
-    private Fates fates(ByteBuffer batch) {
-        Fates fates = new Fates();
-        RecordKeys.forEach(batch, decompression, (offset, key, hasValue) -> {
-            if (offset <= mappedTo && !isLatest(offset, key)) {
-                fates.go++;
-            } else if (hasValue) {
-                fates.stay++;
-            } else {
-                fates.tombstones++;
-            }
-            return true;
-        });
-        return fates;
+        return keepHeader ? Optional.of(header(batch)) : Optional.empty();
     }
 
     /** The batch without records. */
-    private ByteBuffer header(RecordBatch batch) {
-        output.clear();
+    private static ByteBuffer header(ByteBuffer bytes) {
+        RecordBatch batch =
+                MemoryRecords.readableRecords(bytes.slice()).batchIterator().next();
+        ByteBuffer output = ByteBuffer.allocate(BatchHeader.SIZE);
         DefaultRecordBatch.writeEmptyHeader(
                 output,
                 batch.magic(),
@@ -191,6 +201,11 @@ final class BatchCleaner {
                 batch.isTransactional(),
                 batch.isControlBatch());
         return output.flip();
+    }
+
+    /** Describes the last batch that stayed unchanged because of a memory limit, if there is one. */
+    Optional<String> skipped() {
+        return Optional.ofNullable(skipped);
     }
 
     /** Records looked at. */

@@ -13,6 +13,7 @@ import java.util.List;
  * @param recordsRead by the pass
  * @param recordsKept of those
  * @param again whether there is more to do soon: dirty records that the map had no room for, or those of a segment that is sealed first
+ * @param skipped for each partition with a batch that exceeds a memory limit, the partition, the offset and the reason
  * @param install what the log makes of it
  */
 public record CompactionResult(
@@ -23,6 +24,7 @@ public record CompactionResult(
         long recordsRead,
         long recordsKept,
         boolean again,
+        List<String> skipped,
         Install install) {
 
     /**

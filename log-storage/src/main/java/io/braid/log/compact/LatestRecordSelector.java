@@ -3,16 +3,14 @@ package io.braid.log.compact;
 import io.braid.log.retention.BatchSelector;
 import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.DecompressionLimitException;
 import io.braid.protocol.records.EndOfTransaction;
+import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.LongPredicate;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
  * The rule of compaction for one partition: the last record of each key survives. First the keys of the dirty part go into the {@link OffsetMap}, until
@@ -40,6 +38,7 @@ public final class LatestRecordSelector implements BatchSelector {
     private long endOffset;
     private long mappedTo;
     private boolean full;
+    private String blocked;
     private int epoch = -1;
     private long bytesRead;
 
@@ -80,7 +79,15 @@ public final class LatestRecordSelector implements BatchSelector {
             bytesRead += batch.remaining();
             boolean first = endOffset == dirtyOffset;
             long before = mappedTo;
-            mapKeys(batch, dirtyOffset);
+            try {
+                mapKeys(batch, dirtyOffset);
+            } catch (DecompressionLimitException e) {
+                // The pass must end here. Otherwise the batch would count as compacted although its keys were never
+                // mapped.
+                blocked = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + e.getMessage();
+                mappedTo = before;
+                return false;
+            }
             if (full && !first) {
                 // What was mapped of this batch stays in the map, but the records up to there are not superseded by
                 // records that are left where they are: those survive, so the older ones may go.
@@ -100,34 +107,15 @@ public final class LatestRecordSelector implements BatchSelector {
                 && aborted.contains(BatchHeader.producerId(batch, at), BatchHeader.baseOffset(batch, at));
     }
 
-    private void mapKeys(ByteBuffer batch, long dirtyOffset) {
-        if (isAborted(batch)) {
-            mappedTo = BatchHeader.lastOffset(batch, batch.position());
-            return;
-        }
-        MutableRecordBatch records = MemoryRecords.readableRecords(batch.slice())
-                .batches()
-                .iterator()
-                .next();
-        if (!records.isControlBatch() && (records.isCompressed() || batch.remaining() > BatchCleaner.LARGE_BYTES)) {
-            RecordKeys.forEach(batch, decompression, (offset, key, hasValue) -> {
-                if (key != null && offset >= dirtyOffset && !latest.put(key, offset)) {
-                    full = true;
-                    return false;
-                }
-                mappedTo = offset;
-                return true;
-            });
-            if (full) {
-                return;
-            }
-        } else if (!records.isControlBatch()) {
-            try (CloseableIterator<Record> each = records.streamingIterator(decompression)) {
-                while (each.hasNext()) {
-                    Record record = each.next();
-                    if (record.hasKey()
+    private void mapKeys(ByteBuffer batch, long dirtyOffset) throws IOException {
+        int at = batch.position();
+        if (!isAborted(batch) && !BatchHeader.isControl(batch, at)) {
+            try (RecordStream record = RecordStream.ofStored(batch, at, decompression)) {
+                while (record.next()) {
+                    int keyBytes = record.readVarint();
+                    if (keyBytes >= 0
                             && record.offset() >= dirtyOffset
-                            && !latest.put(record.key(), record.offset())) {
+                            && !latest.put(record, keyBytes, record.offset())) {
                         full = true;
                         return;
                     }
@@ -135,7 +123,7 @@ public final class LatestRecordSelector implements BatchSelector {
                 }
             }
         }
-        mappedTo = records.lastOffset();
+        mappedTo = BatchHeader.lastOffset(batch, at);
     }
 
     /** Goes on to the second part, for the batches from the log start to where {@link #map} ended. {@code nowMs} is wall-clock time. */
@@ -159,7 +147,7 @@ public final class LatestRecordSelector implements BatchSelector {
         return left.map(Verdict::replace).orElse(Verdict.DROP);
     }
 
-    private Optional<ByteBuffer> cleanMarker(ByteBuffer marker, int at, boolean keep) {
+    private Optional<ByteBuffer> cleanMarker(ByteBuffer marker, int at, boolean keep) throws IOException {
         if (EndOfTransaction.commits(marker, at)) {
             return keep ? Optional.of(marker) : Optional.empty();
         }
@@ -190,6 +178,16 @@ public final class LatestRecordSelector implements BatchSelector {
     /** Records that survived. */
     public long recordsKept() {
         return cleaner == null ? 0 : cleaner.recordsKept();
+    }
+
+    /** Returns whether the pass ends early, before a batch that this broker cannot decompress. */
+    public boolean isBlocked() {
+        return blocked != null;
+    }
+
+    /** Describes a batch that was left uncompacted because of a memory limit, if there is one. */
+    public Optional<String> skipped() {
+        return Optional.ofNullable(blocked).or(() -> cleaner == null ? Optional.empty() : cleaner.skipped());
     }
 
     /** Whether the map had no room for the whole dirty part: another pass is due. */

@@ -1,5 +1,7 @@
 package io.braid.log.compact;
 
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -79,6 +81,16 @@ public final class OffsetMap {
      */
     public boolean put(ByteBuffer key, long offset) {
         hash(key);
+        return putHashed(offset);
+    }
+
+    /** As {@link #put(ByteBuffer, long)}, for a key that is the next {@code keyBytes} of a record. */
+    boolean put(RecordStream record, int keyBytes, long offset) throws IOException {
+        hash(record, keyBytes);
+        return putHashed(offset);
+    }
+
+    private boolean putHashed(long offset) {
         int slot = find();
         if (table[slot + 2] != 0) {
             table[slot + 2] = Math.max(table[slot + 2], offset + 1);
@@ -104,9 +116,30 @@ public final class OffsetMap {
         return table[find() + 2] - 1;
     }
 
+    /** As {@link #get(ByteBuffer)}, for a key that is the next {@code keyBytes} of a record. */
+    long get(RecordStream record, int keyBytes) throws IOException {
+        hash(record, keyBytes);
+        return table[find() + 2] - 1;
+    }
+
     private void hash(ByteBuffer key) {
-        digest.update(salt);
+        startHash();
         digest.update(key.duplicate());
+        finishHash();
+    }
+
+    private void hash(RecordStream record, int keyBytes) throws IOException {
+        startHash();
+        record.transfer(keyBytes, digest::update);
+        finishHash();
+    }
+
+    private void startHash() {
+        digest.reset(); // reading the previous key may have failed
+        digest.update(salt);
+    }
+
+    private void finishHash() {
         try {
             digest.digest(hash, 0, hash.length);
         } catch (java.security.DigestException e) {

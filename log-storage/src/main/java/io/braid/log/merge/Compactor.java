@@ -166,6 +166,8 @@ public final class Compactor {
         /** Of partitions whose last batches are in no segment that counts yet. */
         private final List<CompactionResult.Change> changes = new ArrayList<>();
 
+        private final List<String> skipped = new ArrayList<>();
+
         private PartitionJob job;
         private PartitionIndex batches;
         /** Bytes of the run before the partition at hand. */
@@ -242,17 +244,26 @@ public final class Compactor {
                         decompression);
                 long endOffset = latest.map(job.dirtyOffset(), job.limitOffset());
                 latest.select(nowMs, job.deleteRetentionMs());
-                merge(source, job.fromOffset(), endOffset, latest);
+                boolean stuck = latest.isBlocked() && endOffset == job.dirtyOffset();
+                if (!stuck) {
+                    merge(source, job.fromOffset(), endOffset, latest);
+                }
+                latest.skipped().ifPresent(reason -> skipped.add("partition " + job.key() + ", " + reason));
                 bytesRead += latest.bytesRead();
                 recordsRead += latest.recordsRead();
                 recordsKept += latest.recordsKept();
+                if (stuck) {
+                    batches = null;
+                    return;
+                }
                 if (latest.isPartial()) {
                     again = true;
                     look.forget();
                 } else {
                     partitions++;
                 }
-                shrink(latest.isPartial() ? batches.bytesBetween(job.fromOffset(), endOffset) : job.bytes(), endOffset);
+                boolean partial = latest.isPartial() || latest.isBlocked();
+                shrink(partial ? batches.bytesBetween(job.fromOffset(), endOffset) : job.bytes(), endOffset);
             }
             batches = null;
         }
@@ -282,6 +293,7 @@ public final class Compactor {
                     recordsRead,
                     recordsKept,
                     again || found.again(),
+                    List.copyOf(skipped),
                     new CompactionResult.Install(Compactor.this, changes, found.seal() ? view.activeOrdinal() : -1));
         }
 

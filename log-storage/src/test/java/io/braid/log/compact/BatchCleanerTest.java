@@ -3,11 +3,17 @@ package io.braid.log.compact;
 import static io.braid.log.compact.Keyed.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.EndOfTransaction;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -32,13 +38,13 @@ class BatchCleanerTest {
         return new BatchCleaner(latest, mappedTo, nowMs, DELETE_RETENTION, BufferSupplier.NO_CACHING);
     }
 
-    private Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) {
+    private Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) throws IOException {
         return cleaner(Long.MAX_VALUE, NOW).clean(batch, keepHeader);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMarkerKeepsItsTypeAndTimestampWhenItGetsADeleteHorizon(boolean commit) {
+    void aMarkerKeepsItsTypeAndTimestampWhenItGetsADeleteHorizon(boolean commit) throws IOException {
         ByteBuffer marker = EndOfTransaction.of(5, (short) 0, commit, 0, 10);
 
         ByteBuffer left =
@@ -51,7 +57,7 @@ class BatchCleanerTest {
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void keepsTheLastOfEachKeyInTheBatchsOwnCodec(CompressionType type) {
+    void keepsTheLastOfEachKeyInTheBatchsOwnCodec(CompressionType type) throws IOException {
         ByteBuffer batch = Keyed.batch(
                 Compression.of(type).build(),
                 100,
@@ -78,17 +84,16 @@ class BatchCleanerTest {
     }
 
     @Test
-    void leavesABatchOfSurvivorsAsItIs() {
+    void leavesABatchOfSurvivorsAsItIs() throws IOException {
         ByteBuffer batch = Keyed.batch(Compression.gzip().build(), 5, 0, record(1, "a", "x"), record(2, "b", "y"));
         newer("a", 5);
         newer("b", 6);
         assertThat(clean(batch, false)).contains(batch);
     }
 
-    /** The keys of a large batch are looked at first; what comes out is the same. */
     @Test
-    void largeBatchesStayOrGoAsAWhole() {
-        String large = "x".repeat(BatchCleaner.LARGE_BYTES / 2);
+    void largeBatchesStayOrGoAsAWhole() throws IOException {
+        String large = "x".repeat(32 << 10);
         ByteBuffer batch = Keyed.batch(Compression.NONE, 5, 4, record(1, "a", large), record(2, "b", large));
         newer("a", 5);
         newer("b", 6);
@@ -109,7 +114,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void dropsABatchWithoutSurvivorsUnlessItsHeaderMustStay() {
+    void dropsABatchWithoutSurvivorsUnlessItsHeaderMustStay() throws IOException {
         ByteBuffer batch = Keyed.idempotent(30, 77, (short) 3, 40, record(1, "a", "x"), record(2, "b", "y"));
         newer("a", 99);
         newer("b", 99);
@@ -128,7 +133,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void keepsOrDropsTheHeaderOfABatchEmptiedBefore() {
+    void keepsOrDropsTheHeaderOfABatchEmptiedBefore() throws IOException {
         ByteBuffer batch = Keyed.idempotent(30, 77, (short) 3, 40, record(1, "a", "x"));
         newer("a", 99);
         ByteBuffer header = copy(clean(batch, true).orElseThrow());
@@ -137,7 +142,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void keepsSequencesWhenABatchShrinks() {
+    void keepsSequencesWhenABatchShrinks() throws IOException {
         ByteBuffer batch = Keyed.idempotent(30, 77, (short) 3, 40, record(1, "a", "x"), record(2, "b", "y"));
         newer("a", 30);
         newer("b", 99);
@@ -148,7 +153,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void aTombstoneGetsAHorizonFirstAndGoesAfterIt() {
+    void aTombstoneGetsAHorizonFirstAndGoesAfterIt() throws IOException {
         ByteBuffer batch = Keyed.batch(Compression.NONE, 10, 0, record(100, "a", null), record(200, "b", "v"));
         newer("a", 10);
         newer("b", 11);
@@ -168,7 +173,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void recordsBeyondTheMapStayAndThoseWithoutKeyGo() {
+    void recordsBeyondTheMapStayAndThoseWithoutKeyGo() throws IOException {
         ByteBuffer batch = Keyed.batch(
                 Compression.NONE,
                 0,
@@ -183,7 +188,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void keepsTheBrokersTimeOfABatch() {
+    void keepsTheBrokersTimeOfABatch() throws IOException {
         ByteBuffer batch = Keyed.batch(Compression.NONE, 0, 0, record(1, "a", "1"), record(2, "b", "2"));
         BatchHeader.setLogAppendTime(batch, 0, 4711);
         newer("a", 50);
@@ -191,6 +196,54 @@ class BatchCleanerTest {
         ByteBuffer left = clean(batch, false).orElseThrow();
         assertThat(BatchHeader.isLogAppendTime(left, 0)).isTrue();
         assertThat(Keyed.texts(left)).containsExactly("1:b=2@4711");
+    }
+
+    @Test
+    void batchAboveALimitStaysAndSoDoLaterTombstones() throws IOException {
+        ByteBuffer tombstone = Keyed.batch(Compression.NONE, 10, 0, record(100, "a", null));
+        newer("a", 10);
+        ByteBuffer marked = clean(tombstone, false).orElseThrow();
+        ByteBuffer unreadable = unreadable(0);
+        BatchCleaner later = cleaner(Long.MAX_VALUE, NOW + DELETE_RETENTION);
+
+        assertThat(later.clean(unreadable, false)).containsSame(unreadable);
+        assertThat(later.clean(marked, false)).containsSame(marked);
+        assertThat(later.skipped())
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("offset 0:"));
+    }
+
+    @Test
+    void passEndsBeforeADirtyBatchAboveALimit() throws IOException {
+        List<ByteBuffer> batches = List.of(
+                Keyed.batch(Compression.NONE, 0, 0, record(1, "a", "1")),
+                unreadable(1),
+                Keyed.batch(Compression.NONE, 2, 0, record(1, "a", "2")));
+        BatchSource source = (from, end, visitor) -> {
+            int next = 0;
+            while (next < batches.size() && visitor.visit(batches.get(next))) {
+                next++;
+            }
+        };
+        LatestRecordSelector pass = new LatestRecordSelector(
+                latest, source, offset -> false, AbortedRanges.NONE, true, BufferSupplier.NO_CACHING);
+
+        assertThat(pass.map(0, 3)).isEqualTo(1);
+        assertThat(pass.isBlocked()).isTrue();
+        assertThat(pass.isPartial()).isFalse();
+    }
+
+    /** Builds a batch with a record of key "a", after more empty gzip members than the broker reads. */
+    private static ByteBuffer unreadable(long offset) throws IOException {
+        ByteBuffer sound = Keyed.batch(Compression.gzip().build(), offset, 0, record(1, "a", "old"));
+        ByteArrayOutputStream member = new ByteArrayOutputStream();
+        new GZIPOutputStream(member).close();
+        ByteBuffer batch = ByteBuffer.allocate(16 << 10).put(sound.slice(0, BatchHeader.SIZE));
+        for (int i = 0; i < 2 * Decompression.MAX_EMPTY_GZIP_MEMBERS; i++) {
+            batch.put(member.toByteArray());
+        }
+        batch.put(sound.position(BatchHeader.SIZE)).flip();
+        BatchHeader.setCompression(batch, 0, CompressionType.GZIP.id, batch.limit());
+        return batch;
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {

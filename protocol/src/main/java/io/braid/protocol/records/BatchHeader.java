@@ -172,6 +172,16 @@ public final class BatchHeader {
         buffer.putInt(batch + CRC, crc(buffer, batch) ^ Crc32cShift.shift(before ^ after, unchangedBytes));
     }
 
+    /** Sets the fields that change when compaction removes records, and the CRC. The whole batch must be in the buffer. */
+    public static void setRecords(
+            ByteBuffer buffer, int batch, int addedFlags, long baseTimestamp, long maxTimestamp, int count) {
+        buffer.putShort(batch + ATTRIBUTES, (short) (attributes(buffer, batch) | addedFlags));
+        buffer.putLong(batch + BASE_TIMESTAMP, baseTimestamp);
+        buffer.putLong(batch + MAX_TIMESTAMP, maxTimestamp);
+        buffer.putInt(batch + COUNT, count);
+        buffer.putInt(batch + CRC, computeCrc(buffer, batch, sizeInBytes(buffer, batch)));
+    }
+
     /** Makes a header fit records that were put into another codec: length, codec and CRC. The whole batch must be in the buffer. */
     public static void setCompression(ByteBuffer buffer, int batch, int codec, int sizeInBytes) {
         buffer.putInt(batch + BATCH_LENGTH, sizeInBytes - LENGTH_PREFIX_SIZE);

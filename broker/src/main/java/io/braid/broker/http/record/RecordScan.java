@@ -1,5 +1,10 @@
 package io.braid.broker.http.record;
 
+import io.braid.protocol.records.Decompression;
+import io.braid.protocol.records.DecompressionLimitException;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -9,7 +14,6 @@ import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -17,6 +21,9 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /** Goes over what was fetched of a partition, as a consumer that reads committed transactions only. Stateless. */
 final class RecordScan {
+    /** Each header of a record becomes several objects, however small it is. */
+    static final int MAX_HEADERS = 10_000;
+
     /** Takes records. */
     @FunctionalInterface
     interface Sink {
@@ -63,7 +70,8 @@ final class RecordScan {
         toCome.addAll(aborted);
         Set<Long> open = new HashSet<>(); // producers whose transaction was aborted further on
         long next = from;
-        for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+        int at = batches.position();
+        for (RecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {
             while (!toCome.isEmpty() && toCome.peek().firstOffset() <= batch.lastOffset()) {
                 open.add(toCome.poll().producerId());
             }
@@ -73,7 +81,7 @@ final class RecordScan {
                 }
             } else if (batch.lastOffset() >= next
                     && !(batch.isTransactional() && open.contains(batch.producerId()))
-                    && unpacksToMuch(batch)) {
+                    && isTooLarge(batch, batches, at)) {
                 largeSink.take(Math.max(next, batch.baseOffset()), batch.maxTimestamp(), batch.sizeInBytes());
             } else if (!batch.isTransactional() || !open.contains(batch.producerId())) {
                 try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
@@ -89,22 +97,33 @@ final class RecordScan {
                 }
             }
             next = Math.max(next, batch.nextOffset());
+            at += batch.sizeInBytes();
         }
         return next;
     }
 
-    /** A few bytes may unpack to a record that has no room in memory; this looks at its length only. */
-    private static boolean unpacksToMuch(RecordBatch batch) {
-        if (!batch.isCompressed() || !(batch instanceof MutableRecordBatch packed)) {
+    /** Returns whether the codec, a decompressed record or its headers would need too much memory. */
+    private static boolean isTooLarge(RecordBatch batch, ByteBuffer batches, int at) {
+        if (!batch.isCompressed() && batch.sizeInBytes() <= 2 * MAX_HEADERS) { // a header has at least two bytes
             return false;
         }
-        try (CloseableIterator<Record> records = packed.skipKeyValueIterator(BufferSupplier.NO_CACHING)) {
-            while (records.hasNext()) {
-                if (records.next().sizeInBytes() > Fetched.MAX_BYTES) {
+        try (RecordStream record =
+                new RecordStream(batches, at, Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
+            while (record.next()) {
+                if (record.sizeInBytes() > Fetched.MAX_BYTES) {
+                    return true;
+                }
+                record.skipField();
+                record.skipField();
+                if (record.readVarint() > MAX_HEADERS) {
                     return true;
                 }
             }
             return false;
+        } catch (DecompressionLimitException e) {
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.braid.broker.group.TopicAccess;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -423,6 +424,28 @@ class ConsumerGroupRulesTest {
 
         h.heartbeat(beat("a", -1));
         assertNull(h.group().regexTopics("ord.*|new-[ab]"), "an expression nobody uses is forgotten");
+    }
+
+    @Test
+    void storedPatternAboveTheLimitsIsNotCompiledAndKeepsItsTopics() {
+        String huge = "orders|((a{1000}){1000}){1000}";
+        int epoch = h.heartbeat(join("a").setSubscribedTopicRegex("orders")).memberEpoch();
+        h.heartbeat(beat("a", epoch));
+        String group = h.group().groupId();
+        MemberSubscription stored = new MemberSubscription("", "", "", "", 1000, List.of(), huge, "", Optional.empty());
+        for (ConsumerRecord record : List.of(
+                new ConsumerRecord.Subscribed(group, "a", stored),
+                new ConsumerRecord.RegexResolved(group, huge, List.of("orders")))) {
+            h.log.add(record);
+            h.core().apply(record);
+        }
+        h.restart();
+        h.createTopic("other", 1);
+
+        turn("a", new TopicAccess("User:a", topic -> true));
+
+        assertEquals(List.of("orders"), h.group().regexTopics(huge));
+        assertEquals(Set.of(orders), topics(has("a")));
     }
 
     @Test

@@ -1,0 +1,74 @@
+package io.braid.broker.view;
+
+import io.braid.log.entry.EntryBatch;
+import io.braid.log.read.OrderedBatch;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.BatchWriter;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/**
+ * A record of a compressed batch that is too large to decompress onto the heap. A view streams it into a separate batch with the same
+ * codec. Immutable.
+ *
+ * @param offsetDelta identifies the record in its batch
+ * @param headerCount the number of the record's own headers
+ * @param headerBytes the size of those headers, without their count
+ * @param keyAndValueBytes the size of the key and the value, including their lengths
+ */
+record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int headerBytes) {
+    /** Records above this size are streamed. Each reader thread may hold one smaller record. */
+    static final int MIN_BYTES = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+    /** Measures the current record, because its new length depends on the header count at its end. */
+    static LargeRecord measure(RecordStream record) throws IOException {
+        int before = record.remaining();
+        record.skipField();
+        record.skipField();
+        int keyAndValueBytes = before - record.remaining();
+        int headerCount = record.readVarint();
+        return new LargeRecord(record.offsetDelta(), keyAndValueBytes, headerCount, record.remaining());
+    }
+
+    /** Returns a batch that contains only this record, with the source headers added. */
+    ByteBuffer toBatch(OrderedBatch stored, SourceHeaders source, BufferSupplier buffers) throws IOException {
+        ByteBuffer bytes = stored.bytes();
+        try (RecordStream record = RecordStream.ofStored(bytes, stored.at(), buffers)) {
+            boolean found = false;
+            while (!found && record.next()) {
+                found = record.offsetDelta() == offsetDelta;
+            }
+            ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+            long timestamp = record.timestamp();
+            int epoch = BatchHeader.leaderEpoch(bytes, stored.at());
+            BatchHeader.write(header, 0, BatchHeader.SIZE, 0, epoch, 0, timestamp, timestamp, 1);
+            CompressionType codec = CompressionType.forId(BatchHeader.compression(bytes, stored.at()));
+            try (BatchWriter out = new BatchWriter(header, codec, stored.sizeBytes(), EntryBatch.MAX_BATCH_BYTES)) {
+                copy(record, source, out);
+                return out.finish()
+                        .orElseThrow(() -> new IOException("a record of a view exceeds " + EntryBatch.MAX_BATCH_BYTES
+                                + " bytes after compression"));
+            }
+        }
+    }
+
+    private void copy(RecordStream record, SourceHeaders source, BatchWriter out) throws IOException {
+        byte[] offset = Long.toString(record.offset()).getBytes(StandardCharsets.US_ASCII);
+        int allHeaders = headerCount + source.count();
+        int addedBytes = source.count() == 0 ? 0 : source.size() + 1 + offset.length;
+        out.startRecord(0, 0, keyAndValueBytes + RecordNumbers.size(allHeaders) + headerBytes + addedBytes);
+        record.transfer(keyAndValueBytes, out);
+        record.readVarint();
+        out.writeVarint(allHeaders);
+        record.transfer(headerBytes, out);
+        if (addedBytes > 0) {
+            out.write(source.bytes(), 0, source.size());
+            out.writeVarint(offset.length);
+            out.write(offset, 0, offset.length);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.braid.protocol.records;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
+import java.util.zip.GZIPInputStream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
+
+/**
+ * Opens the records of a batch as a decompressed stream, and bounds the memory that the codecs use.
+ *
+ * <p>The streams of a process share a budget of {@link #HEAP_PERCENT} percent of the heap. A stream holds its part until it is
+ * closed, and opening one blocks while the budget is exhausted. A thread must therefore hold only one stream at a time, and an event
+ * loop must not open a compressed batch. Thread-safe.
+ */
+public final class Decompression {
+    /** The shared budget, and the most that the codec of a new batch may need. */
+    public static final int HEAP_PERCENT = 10;
+
+    /** The most heap that the codec of a stored batch may need. Such a batch is decompressed alone. */
+    public static final int STORED_HEAP_PERCENT = 25;
+
+    /** The JDK's gzip stream recurses once for each consecutive member that has no data. */
+    public static final int MAX_EMPTY_GZIP_MEMBERS = 100;
+
+    private static final long HEAP_BYTES =
+            Math.min(1L << 40, Runtime.getRuntime().maxMemory());
+
+    /** The size of the shared budget. */
+    public static final long BUDGET_BYTES = HEAP_BYTES * HEAP_PERCENT / 100;
+
+    /** The default settings of most producers need less, and the number of threads bounds the sum. */
+    private static final int UNCOUNTED_BYTES = 256 << 10;
+
+    private static final int GZIP_INPUT_BYTES = 8 << 10;
+    private static final Semaphore FREE_KIB = new Semaphore((int) (BUDGET_BYTES >> 10), true);
+
+    /** The origin of a batch, which determines its limit. */
+    public enum Source {
+        /** A batch that can still be rejected. Its codec must fit into the budget. */
+        REQUEST,
+        /** A batch that an earlier release or a broker with a larger heap may have accepted. */
+        LOG,
+        /** As {@link #LOG}, for a consumer. It keeps streams open between polls, so they do not use the shared budget. */
+        FETCH
+    }
+
+    private Decompression() {}
+
+    /**
+     * Opens the records of a batch. Reads from the stream should be large, because it may be unbuffered.
+     *
+     * @param records the bytes after the batch header, between position and limit; the stream advances the position
+     * @throws DecompressionLimitException if the codec would need too much memory
+     */
+    public static InputStream open(CompressionType codec, ByteBuffer records, Source source, BufferSupplier buffers)
+            throws IOException {
+        long bytes = CodecMemory.of(codec, records);
+        int percent = source == Source.REQUEST ? HEAP_PERCENT : STORED_HEAP_PERCENT;
+        long limit = HEAP_BYTES * percent / 100;
+        // A zstd window is at most 128 MiB of native memory, so the heap never prevents reading a stored zstd batch.
+        if (bytes > limit && (source == Source.REQUEST || codec != CompressionType.ZSTD)) {
+            throw new DecompressionLimitException("the " + codec.name + " data needs " + bytes
+                    + " bytes of memory to decompress; the limit is " + limit + " (" + percent
+                    + "% of the heap). Use smaller batches or a larger heap");
+        }
+        if (source == Source.FETCH || bytes <= UNCOUNTED_BYTES) {
+            return decoder(codec, records, buffers);
+        }
+        Reserved stream = new Reserved((int) (Math.min(bytes, BUDGET_BYTES) >> 10));
+        boolean opened = false;
+        try {
+            stream.wrap(decoder(codec, records, buffers));
+            opened = true;
+            return stream;
+        } finally {
+            if (!opened) {
+                stream.release();
+            }
+        }
+    }
+
+    private static InputStream decoder(CompressionType codec, ByteBuffer records, BufferSupplier buffers)
+            throws IOException {
+        try {
+            return codec == CompressionType.GZIP
+                    ? new ShallowGzip(records)
+                    : Compression.of(codec).build().wrapForInput(records, BatchHeader.MAGIC, buffers);
+        } catch (KafkaException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** A stream that holds part of the budget. */
+    private static final class Reserved extends FilterInputStream {
+        private int kib;
+
+        Reserved(int kib) {
+            super(null);
+            FREE_KIB.acquireUninterruptibly(kib);
+            this.kib = kib;
+        }
+
+        void wrap(InputStream decoder) {
+            in = decoder;
+        }
+
+        void release() {
+            FREE_KIB.release(kib);
+            kib = 0;
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                in.close();
+            } finally {
+                release();
+            }
+        }
+    }
+
+    /** A gzip stream that limits the recursion of its superclass. */
+    private static final class ShallowGzip extends GZIPInputStream {
+        private int depth;
+
+        ShallowGzip(ByteBuffer records) throws IOException {
+            super(new ByteBufferInputStream(records), GZIP_INPUT_BYTES);
+        }
+
+        @Override
+        public int read(byte[] into, int at, int length) throws IOException {
+            if (depth > MAX_EMPTY_GZIP_MEMBERS + 1) { // one more call ends the member before them
+                throw new DecompressionLimitException(
+                        "the gzip data has more than " + MAX_EMPTY_GZIP_MEMBERS + " consecutive empty members");
+            }
+            depth++;
+            try {
+                return super.read(into, at, length);
+            } finally {
+                depth--;
+            }
+        }
+    }
+}
