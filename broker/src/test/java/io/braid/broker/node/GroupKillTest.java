@@ -2,9 +2,6 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,11 +53,7 @@ class GroupKillTest {
 
     @Test
     void noCommittedOffsetGoesBackAndTheGroupsGoOn() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket()) {
-            free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            port = free.getLocalPort();
-        }
+        int port = ThreeNodes.freePort();
         String[] settings = {"listeners", "PLAINTEXT://127.0.0.1:" + port, "group.initial.rebalance.delay.ms", "0"};
         Properties client = new Properties();
         client.put("bootstrap.servers", "127.0.0.1:" + port);

@@ -1,8 +1,5 @@
 package io.braid.broker.node;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +29,7 @@ class KillTest {
 
     @Test
     void everyAcknowledgedRecordIsThereExactlyOnceInOrderAfterKills() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket()) {
-            free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            port = free.getLocalPort();
-        }
+        int port = ThreeNodes.freePort();
         String listener = "PLAINTEXT://127.0.0.1:" + port;
         Properties client = NumberedRecords.patientClient("127.0.0.1:" + port);
 

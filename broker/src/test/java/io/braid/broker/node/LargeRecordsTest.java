@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.entry.EntryBatch;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -52,11 +49,7 @@ class LargeRecordsTest {
             unit = "bytes",
             error = "`MESSAGE_TOO_LARGE`")
     void recordsOfManyMebibytesComeBackAfterAKill() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket()) {
-            free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            port = free.getLocalPort();
-        }
+        int port = ThreeNodes.freePort();
         client.put("bootstrap.servers", "127.0.0.1:" + port);
         client.put("request.timeout.ms", "120000");
         client.put("default.api.timeout.ms", "120000");

@@ -3,9 +3,6 @@ package io.braid.broker.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,11 +48,7 @@ class LittleMemoryTest {
 
     @Test
     void everyRequestIsAnswered() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket()) {
-            free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            port = free.getLocalPort();
-        }
+        int port = ThreeNodes.freePort();
         Path log = data.resolve("log");
         ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
         try (NodeProcess node = NodeProcess.start(

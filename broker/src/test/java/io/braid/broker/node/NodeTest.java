@@ -79,11 +79,7 @@ class NodeTest {
 
     @Test
     void idempotentProducerThatOutlivesTheNodeContinuesItsSequence() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket()) {
-            free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            port = free.getLocalPort();
-        }
+        int port = freePort();
         String listener = "PLAINTEXT://127.0.0.1:" + port;
         TestNode first = TestNode.start(data, "listeners", listener);
         create(first, "t", 1);
