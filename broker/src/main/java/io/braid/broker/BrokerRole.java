@@ -7,6 +7,7 @@ import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
+import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicConfigs;
@@ -226,6 +227,7 @@ final class BrokerRole implements AutoCloseable {
                 runnable -> new Thread(runnable, "braid-recovery").start());
         ShardTotals totals = new ShardTotals(shards);
         totals.bind(metrics.gauges());
+        shards.partitionBudget().limitTo(MemoryKeys.heapShare(config.values(), MemoryKeys.PARTITION_HEAP_PERCENT));
         every(SPACE_INTERVAL_MS, this::pollDirectories);
         every(TOTALS_INTERVAL_MS, totals::refresh);
         every(TOTALS_INTERVAL_MS, () -> handlers.transactions().measure(System.currentTimeMillis()));

@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.config.HostPort;
+import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.broker.config.TopicDefaultKeys;
@@ -135,7 +136,8 @@ final class ControllerRole implements AutoCloseable {
                 Duration.ofMillis(quorum.balanceIntervalMs()),
                 named(quorum),
                 newTopics(config),
-                Optional.of(Uuid.randomUuid().toString()));
+                Optional.of(Uuid.randomUuid().toString()),
+                MemoryKeys.heapShare(config.values(), MemoryKeys.METADATA_HEAP_PERCENT));
     }
 
     private static NewTopicDefaults newTopics(NodeConfig config) {

@@ -41,7 +41,10 @@ final class ShardTotals {
     /** Asks every shard; the sums are there a moment later. */
     void refresh() {
         shards.total(log -> log.sizeBytes(), logBytes::set);
-        shards.total(log -> log.partitions().size(), partitions::set);
+        shards.total(log -> log.partitions().size(), count -> {
+            partitions.set(count);
+            shards.partitionBudget().counted(count);
+        });
         shards.total(log -> log.partitions().heapBytes() + log.producers().heapBytes(), tableBytes::set);
         shards.total(log -> log.transactions().openCount(), openTransactions::set);
         shards.fold(ShardTotals::heldBack, Math::max, heldBack::set);

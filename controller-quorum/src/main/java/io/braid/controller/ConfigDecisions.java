@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 
 /** Decides changes to configs. What keys and values mean is checked by the broker beforehand. */
 final class ConfigDecisions {
@@ -41,6 +42,7 @@ final class ConfigDecisions {
             Map<String, String> before = image.config(change.resourceType(), name);
             Map<String, String> after = new TreeMap<>(change.replaceAll() ? Map.of() : before);
             Optional<String> problem = applyAll(change.operations(), after)
+                    .or(() -> checkAppended(change, after, image))
                     .or(() -> topic.flatMap(changed -> checkViews(changed, after, image)));
             if (problem.isPresent()) {
                 items.add(failed(name, Errors.INVALID_CONFIG, problem.get()));
@@ -57,6 +59,16 @@ final class ConfigDecisions {
             items.add(Item.done(name, topic.map(TopicImage::id).orElse(Uuid.ZERO_UUID)));
         }
         return new Decision(records, CommandResult.of(items));
+    }
+
+    private static Optional<String> checkAppended(ConfigChange change, Map<String, String> after, ClusterImage image) {
+        return change.operations().stream()
+                .filter(operation -> image.metadataVersion() >= MetadataVersion.BOUNDED_APPENDS
+                        && operation.kind() == ConfigChange.Kind.APPEND)
+                .map(ConfigChange.Operation::key)
+                .filter(key -> Utils.utf8Length(after.get(key)) > Limits.MAX_CONFIG_VALUE)
+                .findFirst()
+                .map(key -> "the value of " + key + " would be longer than " + Limits.MAX_CONFIG_VALUE + " bytes");
     }
 
     /** What a view shows is part of what it is, and it shows no compacted topics. */

@@ -36,6 +36,8 @@ public final class MetadataVersion {
     public static final short ABORT_MARKER_REMOVAL = 9;
     /** From this level on, a view covers only the default pool and the pools that hold its topics. */
     public static final short SELECTIVE_VIEWS = 9;
+    /** From this level on, APPEND cannot make a config value longer than the protocol can describe. */
+    public static final short BOUNDED_APPENDS = 9;
     /** From this level on, ETags, event ids and cursors in HTTP responses include the topic id. */
     public static final short HTTP_TOPIC_IDS = 9;
     /** From this level on, controllers still recognize duplicate commands of a broker after it has restarted. */

@@ -32,6 +32,7 @@ public final class ClusterImage {
             List.of(),
             0,
             0,
+            0,
             new PoolImage[0],
             new ShardList[0],
             new BrokerImage[0],
@@ -73,6 +74,7 @@ public final class ClusterImage {
     private final String clusterId;
     private final short metadataVersion;
     private final long partitionCount;
+    private final long footprint;
     private final long nextProducerId;
 
     ClusterImage(
@@ -87,6 +89,7 @@ public final class ClusterImage {
             PrefixRules prefixRules,
             List<String> views,
             long partitionCount,
+            long footprint,
             long nextProducerId,
             PoolImage[] pools,
             ShardList[] shards,
@@ -105,6 +108,7 @@ public final class ClusterImage {
         this.prefixRules = prefixRules;
         this.views = views;
         this.partitionCount = partitionCount;
+        this.footprint = footprint;
         this.nextProducerId = nextProducerId;
         this.pools = pools;
         this.shards = shards;
@@ -175,6 +179,11 @@ public final class ClusterImage {
     /** Over all topics. */
     public long partitionCount() {
         return partitionCount;
+    }
+
+    /** The estimated heap of all topics, configs and ACLs, in bytes. */
+    public long footprint() {
+        return footprint;
     }
 
     /** Every topic, in an order that is the same for equal images and otherwise of no meaning. */
@@ -311,6 +320,7 @@ public final class ClusterImage {
                         && clusterId.equals(that.clusterId)
                         && metadataVersion == that.metadataVersion
                         && partitionCount == that.partitionCount
+                        && footprint == that.footprint
                         && nextProducerId == that.nextProducerId
                         && Arrays.equals(pools, that.pools)
                         && Arrays.equals(shards, that.shards)

@@ -25,6 +25,7 @@ public final class ImageBuilder {
     private String clusterId;
     private short metadataVersion;
     private long partitionCount;
+    private long footprint;
     private long nextProducerId;
     private PoolImage[] pools;
     private ShardList[] shards;
@@ -48,6 +49,7 @@ public final class ImageBuilder {
         clusterId = from.clusterId();
         metadataVersion = from.metadataVersion();
         partitionCount = from.partitionCount();
+        footprint = from.footprint();
         nextProducerId = from.nextProducerId();
         pools = from.pools;
         shards = from.shards;
@@ -81,6 +83,7 @@ public final class ImageBuilder {
                 prefixRules,
                 views,
                 partitionCount,
+                footprint,
                 nextProducerId,
                 pools,
                 shards,
@@ -203,6 +206,7 @@ public final class ImageBuilder {
         TopicImage topic = requireTopic(id);
         byId.remove(topic);
         byName.remove(topic);
+        footprint -= Footprint.of(topic);
         partitionCount -= topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), -1, -topic.partitionCount());
         if (topic.isView()) {
@@ -213,6 +217,7 @@ public final class ImageBuilder {
     void growTopic(Uuid id, int newCount, Placements placements) {
         TopicImage topic = requireTopic(id);
         require(newCount > topic.partitionCount(), "fewer partitions before growing topic", topic.name());
+        footprint -= Footprint.of(topic);
         put(topic.withPartitions(newCount, placements));
         partitionCount += newCount - topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), 0, newCount - topic.partitionCount());
@@ -220,6 +225,7 @@ public final class ImageBuilder {
 
     void configureTopic(Uuid id, Configs now) {
         TopicImage topic = requireTopic(id);
+        footprint -= Footprint.of(topic);
         put(topic.with(topic.placements(), now));
     }
 
@@ -229,6 +235,9 @@ public final class ImageBuilder {
         } else if (config.type() == ClusterImage.PREFIX_RULE_RESOURCE) {
             prefixRules = prefixRules.with(config.name(), config.configs());
         }
+        ResourceConfig before = configs.get(new ClusterImage.ConfigKey(config.type(), config.name()));
+        footprint += Footprint.ofResource(config.name(), config.configs())
+                - (before == null ? 0 : Footprint.ofResource(before.name(), before.configs()));
         if (config.configs().isEmpty()) {
             configs.remove(config);
         } else {
@@ -237,6 +246,7 @@ public final class ImageBuilder {
     }
 
     void putAcls(AclGrant grant) {
+        footprint += Footprint.of(grant) - Footprint.of(acls.grant(grant.principal(), grant.pattern()));
         acls = acls.with(grant);
     }
 
@@ -250,6 +260,7 @@ public final class ImageBuilder {
         TopicImage shared = topic.with(share(topic.placements()), share(topic.configs()));
         byId.put(shared);
         byName.put(shared);
+        footprint += Footprint.of(shared);
     }
 
     private Placements share(Placements placements) {

@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param controllers those that the configuration names, for the first leader to write down; empty for one that is alone
  * @param newTopics for what brokers leave open in topics to be created
  * @param newClusterId the id of the cluster that the first leader makes; empty if somebody else makes it
+ * @param maxMetadataBytes the heap that topics, configs and ACLs may use
  */
 public record ControllerConfig(
         LivenessConfig liveness,
         Duration balanceInterval,
         List<ControllerImage> controllers,
         NewTopicDefaults newTopics,
-        Optional<String> newClusterId) {
+        Optional<String> newClusterId,
+        long maxMetadataBytes) {
     public ControllerConfig {
         Objects.requireNonNull(liveness);
         Objects.requireNonNull(balanceInterval);
@@ -32,6 +34,7 @@ public record ControllerConfig(
 
     /** Answers, and does nothing of its own accord but to fence. */
     public static ControllerConfig of(LivenessConfig liveness) {
-        return new ControllerConfig(liveness, Duration.ZERO, List.of(), NewTopicDefaults.NONE, Optional.empty());
+        return new ControllerConfig(
+                liveness, Duration.ZERO, List.of(), NewTopicDefaults.NONE, Optional.empty(), Long.MAX_VALUE);
     }
 }

@@ -1,8 +1,8 @@
 package io.braid.quorum;
 
-import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
+import io.braid.controller.MetadataBudget;
 import io.braid.controller.NewTopicDefaults;
 import io.braid.controller.Proposal;
 import io.braid.image.ClusterImage;
@@ -53,6 +53,7 @@ public final class ControllerService implements AutoCloseable {
     private final QuorumRequests quorum;
     private final LeaderDuties duties;
     private final NewTopicDefaults newTopics;
+    private final MetadataBudget budget;
     private boolean leading;
     private long lastTickNs = System.nanoTime();
 
@@ -72,6 +73,7 @@ public final class ControllerService implements AutoCloseable {
         this.quorum = new QuorumRequests(node, hints, onThread);
         this.duties = new LeaderDuties(node, config, onThread);
         this.newTopics = config.newTopics();
+        this.budget = new MetadataBudget(config.maxMetadataBytes());
         thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         node.addListener(fromQuorum);
     }
@@ -154,8 +156,12 @@ public final class ControllerService implements AutoCloseable {
         if (proposal.isEmpty()) {
             return done(submitted(CommandResult.failed(Errors.INVALID_REQUEST, "no command")));
         }
-        Command command = newTopics.in(proposal.get().command());
-        return node.submit(new Proposal(proposal.get().id(), command)).thenApply(this::submitted);
+        Proposal complete =
+                new Proposal(proposal.get().id(), newTopics.in(proposal.get().command()));
+        CompletableFuture<CommandResult> result = node.leads()
+                ? budget.admit(complete, node.state(), () -> node.submit(complete))
+                : node.submit(complete);
+        return result.thenApply(this::submitted);
     }
 
     private SubmitCommandResponse submitted(CommandResult result) {

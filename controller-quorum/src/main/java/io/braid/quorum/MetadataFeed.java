@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.Footprint;
 import io.braid.image.MetadataRecord;
 import io.braid.quorum.message.RecordBatch;
 import java.util.ArrayDeque;
@@ -11,11 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest records of a controller, for brokers that are a little behind. Bounded by the number of records, but for those
+ * The newest records of a controller, for brokers that are a little behind. Bounded by the number and size of records, but for those
  * of the last command, which are always there; a broker that is further behind needs a snapshot. Owned by the controller thread.
  */
 public final class MetadataFeed {
     private static final int MAX_RECORDS = 50_000;
+    private static final long MAX_BYTES = 16 << 20;
     /**
      * Bytes of one answer, unless a single batch or chunk has more: every broker of a large cluster may have one on its way at
      * the same time.
@@ -24,15 +26,18 @@ public final class MetadataFeed {
 
     private static final class Kept {
         final RecordBatch batch;
+        final long bytes;
         byte[] encoded;
 
         Kept(RecordBatch batch) {
             this.batch = batch;
+            this.bytes = batch.records().stream().mapToLong(Footprint::of).sum();
         }
     }
 
     private final Deque<Kept> kept = new ArrayDeque<>();
     private int records;
+    private long bytes;
     private ClusterImage image = ClusterImage.EMPTY;
 
     public ClusterImage image() {
@@ -51,8 +56,11 @@ public final class MetadataFeed {
         image = after;
         kept.addLast(new Kept(new RecordBatch(before.version(), after.version(), added)));
         records += added.size();
-        while (records > MAX_RECORDS && kept.size() > 1) {
-            records -= kept.removeFirst().batch.records().size();
+        bytes += kept.getLast().bytes;
+        while ((records > MAX_RECORDS || bytes > MAX_BYTES) && kept.size() > 1) {
+            Kept oldest = kept.removeFirst();
+            records -= oldest.batch.records().size();
+            bytes -= oldest.bytes;
         }
     }
 
@@ -62,6 +70,7 @@ public final class MetadataFeed {
             image = now;
             kept.clear();
             records = 0;
+            bytes = 0;
         }
     }
 

@@ -5,6 +5,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
+import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
@@ -175,6 +176,10 @@ public final class QuorumNode implements AutoCloseable {
     /** Proposes a command of this controller's own, under a request id of its own. */
     public CompletableFuture<CommandResult> submit(Command command) {
         return ownCommands.submit(command, this::submit);
+    }
+
+    MetadataState state() {
+        return stateMachine.state();
     }
 
     /** The newest image. */

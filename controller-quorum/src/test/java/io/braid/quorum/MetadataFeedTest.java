@@ -3,11 +3,13 @@ package io.braid.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.ProducerIdsAllocated;
 import io.braid.quorum.message.RecordBatch;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,19 @@ class MetadataFeedTest {
         change(60_000);
         assertThat(versionsAfter(4, ALL)).isEmpty();
         assertThat(versionsAfter(6, ALL)).as("more than are kept otherwise").contains(List.of(8L));
+    }
+
+    @Test
+    void largeRecordsAreDroppedLongBeforeTheirNumberIsReached() {
+        Configs large = Configs.of(Map.of("key", "x".repeat(30_000)));
+        for (int i = 0; i < 1_000; i++) {
+            ClusterImage before = feed.image();
+            List<MetadataRecord> added = List.of(new MetadataRecord.ConfigsChanged((byte) 32, "group", large));
+            feed.add(before, before.apply(before.version() + 1, added), added);
+        }
+
+        assertThat(versionsAfter(400, ALL)).isEmpty();
+        assertThat(versionsAfter(500, ALL)).isPresent();
     }
 
     @Test

@@ -131,7 +131,12 @@ final class TestQuorum implements AutoCloseable {
                         raft,
                         ServerConfig.of("CONTROLLER", "127.0.0.1", me.controllerPort()),
                         new ControllerConfig(
-                                QUICK, Duration.ofMillis(300), controllers, NEW_TOPICS, Optional.of("test")),
+                                QUICK,
+                                Duration.ofMillis(300),
+                                controllers,
+                                NEW_TOPICS,
+                                Optional.of("test"),
+                                Long.MAX_VALUE),
                         bootstrapTimeout,
                         ConnectOptions.DEFAULT),
                 group,

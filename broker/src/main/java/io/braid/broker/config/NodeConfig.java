@@ -234,7 +234,7 @@ public record NodeConfig(
                 v.get(NodeKeys.LOG_MIN_FREE_BYTES),
                 v.get(NodeKeys.RECOVERY_THREADS),
                 v.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS),
-                v.get(NodeKeys.PRODUCER_STATE_MAX_BYTES),
+                MemoryKeys.producerBytesPerShard(v),
                 v.get(NodeKeys.RETENTION_CHECK_INTERVAL_MS),
                 new RewriteConfig(
                         v.get(RewriteKeys.THREADS),

@@ -233,7 +233,7 @@ public final class ProduceHandler implements ApiHandler {
         long deadlineMs = SteadyClock.SYSTEM.nowMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
         byShard.forEach((shard, appends) -> {
             MetadataFence fence = MetadataFence.of(validated, shard, image);
-            appends.forEach(append -> append.fencedBy(fence));
+            appends.forEach(append -> append.fencedBy(fence).within(shards.partitionBudget()));
             shards.append(shard, new AppendTask(appends, allAcks, deadlineMs, writer, onDone));
         });
     }

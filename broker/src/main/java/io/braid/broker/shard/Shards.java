@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.FetchInterest;
+import io.braid.broker.shard.replica.PartitionBudget;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
@@ -47,6 +48,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
     private final OpenShards open;
     private final AssignedShards assigned;
     private final ShardReplication replication;
+    private final PartitionBudget partitionBudget = new PartitionBudget();
     private volatile TransactionJoins transactions = Shards::withoutTransactions;
 
     /** @param proposer the way to the controllers; used on shard threads */
@@ -65,6 +67,11 @@ public final class Shards implements ShardLooks, AutoCloseable {
         this.assigned = new AssignedShards(brokerId, directories, open, following, offline);
         this.replication = new ShardReplication(directories, open, assigned);
         open.start();
+    }
+
+    /** The limit on partitions with data, for all shards together. */
+    public PartitionBudget partitionBudget() {
+        return partitionBudget;
     }
 
     /** The shards as replication sees them. */

@@ -52,7 +52,13 @@ final class BatchStaging {
     void stage(PartitionAppend append, int leaderEpoch) {
         PartitionTable partitions = store.partitions();
         Uuid id = append.topicId();
-        int row = partitions.findOrAdd(id.getMostSignificantBits(), id.getLeastSignificantBits(), append.partition());
+        int row = partitions.find(id.getMostSignificantBits(), id.getLeastSignificantBits(), append.partition());
+        if (row < 0) {
+            if (!append.addsPartition()) {
+                return;
+            }
+            row = partitions.findOrAdd(id.getMostSignificantBits(), id.getLeastSignificantBits(), append.partition());
+        }
         append.onLogStart(partitions.logStartOffset(row));
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
         if (producerId >= 0 && !(isOfTransaction(append, row, producerId) && inSequence(append, row))) {

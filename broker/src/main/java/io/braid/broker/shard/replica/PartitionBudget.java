@@ -1,0 +1,37 @@
+package io.braid.broker.shard.replica;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the number of partitions that hold data on this broker, because each has a row on the heap. Only a client's first
+ * batch for a partition is checked; recovery and replication never are. Thread-safe.
+ */
+public final class PartitionBudget {
+    /** The name of the setting, for error messages. */
+    public static final String SETTING = "partition.state.max.heap.percent";
+
+    /** A partition's row, its hash table entries and its entry in the active index. */
+    private static final int PARTITION_BYTES = 100;
+
+    private final AtomicLong partitions = new AtomicLong();
+    private volatile long maxPartitions = Long.MAX_VALUE;
+
+    public void limitTo(long bytes) {
+        maxPartitions = bytes / PARTITION_BYTES;
+    }
+
+    /** Replaces the running count, which misses replicated and deleted partitions, by a count of all shards. */
+    public void counted(long count) {
+        partitions.set(count);
+    }
+
+    /** Counts one more partition, or returns false if there is no room for it. */
+    boolean tryAdd() {
+        return partitions.getAndUpdate(count -> count < maxPartitions ? count + 1 : count) < maxPartitions;
+    }
+
+    String rejection() {
+        return "this broker has reached its limit of " + maxPartitions + " partitions with data (" + SETTING
+                + "); delete topics, add brokers, or increase the heap";
+    }
+}

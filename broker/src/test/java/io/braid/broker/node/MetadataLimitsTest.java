@@ -1,0 +1,301 @@
+package io.braid.broker.node;
+
+import static io.braid.broker.node.Limit.Kind.INPUT;
+import static io.braid.broker.node.Limit.Kind.STATE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.braid.controller.Limits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Exceeds the limits on metadata and on the state of partitions, on a node with a small heap. */
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class MetadataLimitsTest {
+    @TempDir
+    static Path data;
+
+    private static NodeProcess node;
+    private static int port;
+    private static Admin admin;
+
+    @BeforeAll
+    static void start() throws Exception {
+        port = ThreeNodes.freePort();
+        String bootstrap = "127.0.0.1:" + port;
+        node = NodeProcess.startWithHeap(
+                "256m",
+                data,
+                "listeners",
+                "PLAINTEXT://" + bootstrap,
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users",
+                "User:ANONYMOUS",
+                "metadata.max.heap.percent",
+                "1",
+                "partition.state.max.heap.percent",
+                "1",
+                "producer.state.max.heap.percent",
+                "1",
+                "shards.per.pool",
+                "1");
+        admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        create(List.of(topic("kept", 1)));
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        node.close();
+    }
+
+    @Test
+    @Limit(
+            kind = STATE,
+            of = "Topics, configs, users, quotas and ACLs. Tenants' topics and configs may use 90 % of it",
+            setting = "metadata.max.heap.percent",
+            error = "`POLICY_VIOLATION`")
+    void metadataStopsGrowingAndCanStillBeDeleted() throws Exception {
+        List<String> names = new ArrayList<>();
+        Throwable failure = null;
+        for (int size = 1_000; size > 0; size = failure == null ? size : size / 10) {
+            List<NewTopic> more = IntStream.range(names.size(), names.size() + size)
+                    .mapToObj(i -> topic("fill-" + i, 1))
+                    .toList();
+            failure = catchThrowable(() -> create(more));
+            if (failure == null) {
+                more.forEach(topic -> names.add(topic.name()));
+            }
+        }
+
+        assertThat(failure)
+                .hasCauseInstanceOf(PolicyViolationException.class)
+                .hasMessageContaining("metadata.max.heap.percent");
+        assertThatThrownBy(() -> set("kept", "leader.replication.throttled.replicas", "0:1,".repeat(200) + "0:1"))
+                .hasCauseInstanceOf(PolicyViolationException.class);
+        assertThatThrownBy(() -> create(List.of(topic("kept", 1)))).hasCauseInstanceOf(TopicExistsException.class);
+        admin.createAcls(List.of(acl("User:tenant", "*"))).all().get();
+        admin.deleteTopics(names).all().get();
+        create(List.of(topic("after", 1)));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // it uses up what the others need
+    @Limit(
+            kind = STATE,
+            of = "Partitions with data on a broker",
+            setting = "partition.state.max.heap.percent",
+            error = "`POLICY_VIOLATION` for the first write to a partition")
+    void furtherPartitionsAreRejectedUntilSomeAreDeleted() throws Exception {
+        create(List.of(topic("wide", 100_000), topic("later", 1))); // 1 % of the heap holds 26,843
+        try (RawConnection connection = new RawConnection(port)) {
+            awaitWrite(connection, "kept");
+            List<PartitionProduceResponse> rejected = List.of();
+            for (int from = 0; rejected.isEmpty(); from = (from + 2_000) % 100_000) {
+                rejected = write(connection, "wide", from, 2_000).stream()
+                        .filter(partition -> partition.errorCode() == Errors.POLICY_VIOLATION.code())
+                        .toList();
+            }
+
+            assertThat(rejected.get(0).errorMessage()).contains("partition.state.max.heap.percent");
+            assertThat(write(connection, "kept", 0, 1).get(0).errorCode()).isZero();
+            admin.deleteTopics(List.of("wide")).all().get();
+            awaitWrite(connection, "later"); // until the broker has counted its partitions again
+        }
+    }
+
+    @Test
+    @Limit(kind = INPUT, of = "Partitions of a topic", setting = "max.topic.partitions", error = "`INVALID_PARTITIONS`")
+    void topicWithTooManyPartitionsIsRejected() {
+        assertRejected(
+                () -> create(List.of(topic("huge", 1_000_001))),
+                InvalidPartitionsException.class,
+                "max.topic.partitions");
+    }
+
+    @Test
+    @Limit(kind = INPUT, of = "ACLs in one request", value = Limits.MAX_ACLS_AT_ONCE, error = "`INVALID_REQUEST`")
+    void tooManyAclsAtOnceAreRejected() {
+        assertRejected(
+                () -> createAcls(Limits.MAX_ACLS_AT_ONCE + 1, i -> acl("User:" + i, "*")),
+                InvalidRequestException.class,
+                "" + Limits.MAX_ACLS_AT_ONCE);
+    }
+
+    @Test
+    @Limit(
+            kind = STATE,
+            of = "Hosts in the ACLs of one principal on one resource",
+            value = Limits.MAX_ACL_HOSTS,
+            error = "`INVALID_REQUEST`")
+    void tooManyHostsAreRejected() {
+        assertRejected(
+                () -> createAcls(Limits.MAX_ACL_HOSTS + 1, i -> acl("User:many", "10.0." + i / 250 + "." + i % 250)),
+                InvalidRequestException.class,
+                "" + Limits.MAX_ACL_HOSTS);
+    }
+
+    @Test
+    @Limit(
+            kind = INPUT,
+            of = "Length of a config value",
+            value = Limits.MAX_CONFIG_VALUE,
+            unit = "bytes",
+            error = "`INVALID_CONFIG`")
+    void listThatGrowsTooLongIsRejected() throws Exception {
+        String key = "leader.replication.throttled.replicas";
+        create(List.of(topic("appended", 1)));
+        set("appended", key, replicas(0));
+
+        assertRejected(
+                () -> alter("appended", key, replicas(1), AlterConfigOp.OpType.APPEND),
+                InvalidConfigurationException.class,
+                "" + Limits.MAX_CONFIG_VALUE);
+    }
+
+    @Test
+    @Limit(
+            kind = STATE,
+            of = "Sequence numbers of producers, per pool of shards",
+            setting = "producer.state.max.heap.percent",
+            error = "none: the broker forgets the most idle producers")
+    void idleProducersAreForgotten() throws Exception {
+        int partitions = 1_000;
+        int producers = 70; // 1 % of the heap holds 63,913 rows
+        create(List.of(topic("shared", partitions)));
+        try (RawConnection connection = new RawConnection(port)) {
+            awaitWrite(connection, "shared");
+            for (long id = 0; id < producers; id++) {
+                MemoryRecords records = MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, id, (short) 0, 0, new SimpleRecord(new byte[1]));
+                assertThat(write(connection, "shared", 0, partitions, records))
+                        .allMatch(partition -> partition.errorCode() == 0);
+            }
+        }
+
+        List<TopicPartition> all = IntStream.range(0, partitions)
+                .mapToObj(i -> new TopicPartition("shared", i))
+                .toList();
+        assertThat(admin.describeProducers(all).all().get().values().stream()
+                        .mapToInt(state -> state.activeProducers().size())
+                        .sum())
+                .isBetween(55_000, 65_000);
+    }
+
+    private static String replicas(int broker) {
+        return String.join(
+                ",", IntStream.range(0, 4_000).mapToObj(i -> i + ":" + broker).toList());
+    }
+
+    private static void assertRejected(Callable<?> request, Class<? extends Exception> error, String message) {
+        assertThatThrownBy(request::call).hasCauseInstanceOf(error).hasMessageContaining(message);
+        assertThat(admin.describeTopics(List.of("kept")).allTopicNames()).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    private static NewTopic topic(String name, int partitions) {
+        return new NewTopic(name, partitions, (short) 1);
+    }
+
+    private static Void create(List<NewTopic> topics) throws Exception {
+        return admin.createTopics(topics).all().get();
+    }
+
+    private static Void createAcls(int count, IntFunction<AclBinding> acl) throws Exception {
+        return admin.createAcls(IntStream.range(0, count).mapToObj(acl).toList())
+                .all()
+                .get();
+    }
+
+    private static void set(String topic, String key, String value) throws Exception {
+        alter(topic, key, value, AlterConfigOp.OpType.SET);
+    }
+
+    private static Void alter(String topic, String key, String value, AlterConfigOp.OpType operation) throws Exception {
+        return admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                        List.of(new AlterConfigOp(new ConfigEntry(key, value), operation))))
+                .all()
+                .get();
+    }
+
+    private static AclBinding acl(String principal, String host) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "kept", PatternType.LITERAL),
+                new AccessControlEntry(principal, host, AclOperation.WRITE, AclPermissionType.DENY));
+    }
+
+    private static void awaitWrite(RawConnection connection, String topic) throws Exception {
+        while (write(connection, topic, 0, 1).get(0).errorCode() != 0) {
+            Thread.sleep(50);
+        }
+    }
+
+    private static List<PartitionProduceResponse> write(RawConnection connection, String topic, int from, int count)
+            throws Exception {
+        return write(
+                connection,
+                topic,
+                from,
+                count,
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])));
+    }
+
+    private static List<PartitionProduceResponse> write(
+            RawConnection connection, String topic, int from, int count, MemoryRecords records) throws Exception {
+        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName(topic)
+                        .setPartitionData(IntStream.range(from, from + count)
+                                .mapToObj(i -> new ProduceRequestData.PartitionProduceData()
+                                        .setIndex(i)
+                                        .setRecords(records))
+                                .toList()));
+        connection.send(ApiKeys.PRODUCE, 9, request);
+        ProduceResponseData response = connection.receive(ApiKeys.PRODUCE, 9);
+        return response.responses().iterator().next().partitionResponses();
+    }
+}

@@ -1,0 +1,93 @@
+package io.braid.controller;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Footprint;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Limits the heap that topics, configs, users, quotas and ACLs use. The leading controller checks commands before it
+ * proposes them, so replay and replication never fail, and controllers may have different limits. Thread-safe.
+ */
+public final class MetadataBudget {
+    /** The name of the setting, for error messages. */
+    public static final String SETTING = "metadata.max.heap.percent";
+
+    /** Only commands that need permissions on the cluster may use the rest, so an administrator can still restrict a tenant. */
+    private static final double TENANT_SHARE = 0.9;
+
+    private static final byte GROUP_RESOURCE = 32;
+
+    private final long maxBytes;
+    private final AtomicLong proposedBytes = new AtomicLong();
+
+    public MetadataBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Calls {@code propose} unless the command would exceed the budget. A command that adds nothing always passes. */
+    public CompletableFuture<CommandResult> admit(
+            Proposal proposal, MetadataState state, Supplier<CompletableFuture<CommandResult>> propose) {
+        Command command = proposal.command();
+        long limit = isOfTenant(command) ? (long) (maxBytes * TENANT_SHARE) : maxBytes;
+        long used = state.image().footprint() + proposedBytes.get();
+        long estimate = estimate(command);
+        // Deciding a command twice is only worth it near the limit.
+        long growth = estimate == 0 || used + estimate <= limit ? estimate : Math.max(0, growth(proposal, state));
+        if (growth > 0 && used + growth > limit) {
+            return CompletableFuture.completedFuture(CommandResult.failed(
+                    Errors.POLICY_VIOLATION,
+                    "the cluster's metadata uses " + used + " bytes, and " + growth + " more would exceed the limit of "
+                            + limit + " bytes (" + SETTING
+                            + "); delete topics, configs or ACLs, or increase the heap of all nodes"));
+        }
+        proposedBytes.addAndGet(growth);
+        return propose.get().whenComplete((result, failure) -> proposedBytes.addAndGet(-growth));
+    }
+
+    private static long growth(Proposal proposal, MetadataState state) {
+        ClusterImage before = state.image();
+        return state.apply(before.version() + 1, proposal).state().image().footprint() - before.footprint();
+    }
+
+    private static boolean isOfTenant(Command command) {
+        return command instanceof Command.AlterConfigs alter
+                ? alter.changes().stream()
+                        .map(ConfigChange::resourceType)
+                        .anyMatch(type -> type == ClusterImage.TOPIC_RESOURCE
+                                || type == ClusterImage.PREFIX_RULE_RESOURCE
+                                || type == GROUP_RESOURCE)
+                : !(command instanceof Command.AlterAcls);
+    }
+
+    /** Returns about the most that a command can add, without looking at the state. */
+    private static long estimate(Command command) {
+        if (command instanceof Command.CreateTopics create) {
+            return create.topics().stream()
+                    .filter(topic -> !topic.internal())
+                    .mapToLong(topic -> Footprint.ofTopic(topic.name(), topic.configs()))
+                    .sum();
+        } else if (command instanceof Command.CreatePartitions grow) {
+            return Footprint.ofPlacements(grow.topics().size());
+        } else if (command instanceof Command.AlterConfigs alter) {
+            return alter.changes().stream().mapToLong(MetadataBudget::estimate).sum();
+        } else if (command instanceof Command.AlterAcls alter && alter.present()) {
+            return alter.acls().stream()
+                    .mapToLong(acl -> Footprint.ofGrant(
+                            acl.entry().principal(), acl.pattern().name(), 1))
+                    .sum();
+        }
+        return 0;
+    }
+
+    private static long estimate(ConfigChange change) {
+        return change.operations().stream()
+                .filter(operation -> operation.kind() != ConfigChange.Kind.DELETE)
+                .mapToLong(operation -> Footprint.ofResource(
+                        change.resourceName(), Map.of(operation.key(), operation.inherited() + operation.value())))
+                .sum();
+    }
+}

@@ -1,0 +1,75 @@
+package io.braid.image;
+
+import java.util.Map;
+
+/** Estimates the heap that metadata uses, in bytes. Values that topics share are counted for each topic. Stateless. */
+public final class Footprint {
+    private static final int TOPIC = 170;
+    private static final int PLACEMENT = 36;
+    private static final int STRING = 44;
+    private static final int RESOURCE = 96;
+    private static final int GRANT = 400;
+    private static final int HOST = 100;
+
+    private Footprint() {}
+
+    public static long ofTopic(String name, Map<String, String> configs) {
+        return TOPIC + name.length() + ofConfigs(configs);
+    }
+
+    public static long ofPlacements(int count) {
+        return (long) PLACEMENT * count;
+    }
+
+    /** A resource other than a topic, such as a user, a quota or a group; it exists only while it has configs. */
+    public static long ofResource(String name, Map<String, String> configs) {
+        return configs.isEmpty() ? 0 : RESOURCE + ofText(name) + ofConfigs(configs);
+    }
+
+    /** The ACLs of one principal on one resource. */
+    public static long ofGrant(String principal, String resource, int hosts) {
+        return hosts == 0 ? 0 : GRANT + ofText(principal) + ofText(resource) + (long) HOST * hosts;
+    }
+
+    public static long ofText(String text) {
+        return STRING + (text.chars().allMatch(c -> c <= 0xFF) ? 1L : 2L) * text.length();
+    }
+
+    /** What a record keeps alive; small records count as 0. */
+    public static long of(MetadataRecord record) {
+        if (record instanceof MetadataRecord.TopicCreated created) {
+            return of(created.topic());
+        } else if (record instanceof MetadataRecord.PartitionsAdded added) {
+            return ofPlacements(added.placements().size());
+        } else if (record instanceof MetadataRecord.TopicConfigsChanged changed) {
+            return ofConfigs(changed.configs());
+        } else if (record instanceof MetadataRecord.ConfigsChanged changed) {
+            return ofText(changed.resourceName()) + ofConfigs(changed.configs());
+        } else if (record instanceof MetadataRecord.AclsChanged changed) {
+            AclGrant grant = changed.grant();
+            return ofGrant(
+                    grant.principal(), grant.pattern().name(), 1 + grant.hosts().size());
+        }
+        return 0;
+    }
+
+    static long of(TopicImage topic) {
+        return ofTopic(topic.name(), topic.configs())
+                + ofPlacements(topic.placements().size() - 1);
+    }
+
+    static long of(AclGrant grant) {
+        return ofGrant(grant.principal(), grant.pattern().name(), grant.hosts().size());
+    }
+
+    private static long ofConfigs(Map<String, String> configs) {
+        if (configs.isEmpty()) {
+            return 0;
+        }
+        long bytes = STRING;
+        for (Map.Entry<String, String> config : configs.entrySet()) {
+            bytes += ofText(config.getKey()) + ofText(config.getValue());
+        }
+        return bytes;
+    }
+}
