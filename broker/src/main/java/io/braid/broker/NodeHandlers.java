@@ -19,6 +19,7 @@ import io.braid.broker.handler.InitProducerIdHandler;
 import io.braid.broker.handler.LedBytes;
 import io.braid.broker.handler.LogDirs;
 import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.handler.ResponseLimits;
 import io.braid.broker.handler.SortedTopicNames;
 import io.braid.broker.handler.WatchHandler;
 import io.braid.broker.login.Passwords;
@@ -91,6 +92,8 @@ final class NodeHandlers implements AutoCloseable {
     private final WatchHandler watch;
     private final SaslHandlers logins;
     private final HandlerTable table;
+    private final ClientMemory clients;
+    private final ResponseLimits responses;
     private final QuotaAccounts quotas;
     private final ClientThrottle throttle;
     private final StoredLimits stored;
@@ -108,6 +111,7 @@ final class NodeHandlers implements AutoCloseable {
             DirectMemory memory,
             PeerCalls peers)
             throws IOException {
+        clients = ClientMemory.of(config, memory);
         readers = pool("braid-reader", config.requests().readerThreads());
         Executor coldReads = read -> {
             metrics.log().onColdRead();
@@ -128,7 +132,8 @@ final class NodeHandlers implements AutoCloseable {
                 coldReads,
                 new FetchLimits(
                         config.requests().fetchMaxBytes(),
-                        config.requests().maxFetchSessions(),
+                        clients.sessionSlots(),
+                        clients.sessionHeap(),
                         LONGEST_FETCH_WAIT_MS,
                         memory.fetchBytes()),
                 metrics.traffic(),
@@ -262,6 +267,7 @@ final class NodeHandlers implements AutoCloseable {
         logins = SaslHandlers.of(config, metadata, authorizer);
         logins.addTo(builder);
         table = builder.build();
+        responses = new ResponseLimits(clients.responses(), table);
         throttle = new ClientThrottle(table, metadata::image, authorizer, quotas, memory.requestBytes());
     }
 
@@ -271,7 +277,15 @@ final class NodeHandlers implements AutoCloseable {
 
     /** Where the requests of clients go in: whatever stands before the table lets them through to it. */
     RequestHandler entrance() {
-        return new ChangeAudit(throttle);
+        return responses.before(new ChangeAudit(throttle));
+    }
+
+    ClientMemory clients() {
+        return clients;
+    }
+
+    ResponseLimits responses() {
+        return responses;
     }
 
     QuotaAccounts quotas() {

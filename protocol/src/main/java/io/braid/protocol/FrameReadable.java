@@ -18,8 +18,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * one thread; the views live as long as the frame.
  */
 public class FrameReadable implements Readable {
-    private final ByteBuffer buffer; // its limit moves with the views, see readByteBuffer
-    private final int end;
+    private ByteBuffer buffer; // its limit moves with the views, see readByteBuffer
+    private int end;
     private final boolean copyBytes;
     private boolean viewed;
 
@@ -29,10 +29,16 @@ public class FrameReadable implements Readable {
      * @param copyBytes whether records and zero-copy bytes are copied to the heap too
      */
     public FrameReadable(ByteBuffer buffer, int maxPlainBytes, boolean copyBytes) {
-        this.buffer = buffer;
-        this.end = buffer.limit();
         this.copyBytes = copyBytes;
-        buffer.limit((int) Math.min(end, (long) buffer.position() + maxPlainBytes));
+        reset(buffer, maxPlainBytes);
+    }
+
+    /** Starts to read another frame. */
+    final void reset(ByteBuffer frame, int maxPlainBytes) {
+        buffer = frame;
+        end = frame.limit();
+        viewed = false;
+        frame.limit((int) Math.min(end, (long) frame.position() + maxPlainBytes));
     }
 
     /** Whether the message read holds views of the frame. */
@@ -82,7 +88,7 @@ public class FrameReadable implements Readable {
 
     @Override
     public byte[] readArray(int length) {
-        checkLength(length, buffer.limit());
+        checkPlainLength(length);
         byte[] bytes = new byte[length];
         buffer.get(bytes);
         return bytes;
@@ -107,7 +113,7 @@ public class FrameReadable implements Readable {
 
     @Override
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
-        checkLength(size, buffer.limit());
+        checkPlainLength(size);
         if ((tag == AppendCondition.TAG && size == Long.BYTES) || ViewQuery.isField(tag, size)) {
             List<RawTaggedField> kept = fields == null ? new ArrayList<>(1) : fields;
             kept.add(new RawTaggedField(tag, readArray(size)));
@@ -125,6 +131,10 @@ public class FrameReadable implements Readable {
     @Override
     public Readable slice() {
         return new FrameReadable(buffer.slice(), Integer.MAX_VALUE, copyBytes);
+    }
+
+    final void checkPlainLength(int length) {
+        checkLength(length, buffer.limit());
     }
 
     private void checkLength(int length, int limit) {

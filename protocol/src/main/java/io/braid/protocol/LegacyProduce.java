@@ -29,10 +29,17 @@ final class LegacyProduce {
     private LegacyProduce() {}
 
     static DecodedRequest refuse(
-            Api api, short version, int correlationId, String clientId, ByteBuffer frame, int maxPlainBytes)
+            Api api,
+            short version,
+            int correlationId,
+            String clientId,
+            ByteBuffer frame,
+            int maxPlainBytes,
+            HeapMeter meter)
             throws InvalidRequestException {
         ProduceRequestData body = new ProduceRequestData();
-        body.read(new AsVersion3(frame, maxPlainBytes), FIRST_DECODABLE_VERSION);
+        body.read(
+                new AsVersion3(meter).start(frame, maxPlainBytes, HeapMeter.PARTITION_BYTES), FIRST_DECODABLE_VERSION);
         if (body.acks() == 0) {
             throw new InvalidRequestException("unsupported version " + version + " of " + api.name() + " with acks=0");
         }
@@ -40,11 +47,11 @@ final class LegacyProduce {
     }
 
     /** Puts a null transactional id, the one difference between the requests, in front of what is read. */
-    private static final class AsVersion3 extends FrameReadable {
+    private static final class AsVersion3 extends MeteredReadable {
         private boolean begun;
 
-        AsVersion3(ByteBuffer frame, int maxPlainBytes) {
-            super(frame, maxPlainBytes, false);
+        AsVersion3(HeapMeter meter) {
+            super(meter);
         }
 
         @Override

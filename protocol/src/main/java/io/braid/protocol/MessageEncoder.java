@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -32,15 +33,36 @@ public final class MessageEncoder {
      */
     public void encodeResponse(
             ByteBufAllocator allocator, Api api, short version, int correlationId, ApiMessage response) {
+        encodeResponse(allocator, api, version, correlationId, response, bytes -> true);
+    }
+
+    /**
+     * Encodes a response as above, if there is room for it.
+     *
+     * @param room receives the size of the buffer before it is allocated
+     * @return false if there is no room; the caller then still owns the response
+     */
+    public boolean encodeResponse(
+            ByteBufAllocator allocator,
+            Api api,
+            short version,
+            int correlationId,
+            ApiMessage response,
+            IntPredicate room) {
         boolean tagged = api.responseHeaderVersion(version) >= 1;
         ObjectSerializationCache cache = new ObjectSerializationCache();
         try {
-            FrameWritable out = begin(allocator, Integer.BYTES + (tagged ? 1 : 0), response, cache, version);
+            int headBytes = measure(Integer.BYTES + (tagged ? 1 : 0), response, cache, version);
+            if (!room.test(headBytes)) {
+                return false;
+            }
+            FrameWritable out = begin(allocator, headBytes);
             out.writeInt(correlationId);
             if (tagged) {
                 out.writeUnsignedVarint(0);
             }
             finish(out, response, cache, version);
+            return true;
         } catch (RuntimeException | Error e) {
             abort();
             discard(response, version);
@@ -61,7 +83,7 @@ public final class MessageEncoder {
         int headerBytes = 3 * Short.BYTES + Integer.BYTES + client.length + (tagged ? 1 : 0);
         ObjectSerializationCache cache = new ObjectSerializationCache();
         try {
-            FrameWritable out = begin(allocator, headerBytes, request, cache, version);
+            FrameWritable out = begin(allocator, measure(headerBytes, request, cache, version));
             out.writeShort(api.key());
             out.writeShort(version);
             out.writeInt(correlationId);
@@ -112,12 +134,8 @@ public final class MessageEncoder {
         }
     }
 
-    private FrameWritable begin(
-            ByteBufAllocator allocator,
-            int headerBytes,
-            ApiMessage message,
-            ObjectSerializationCache cache,
-            short version) {
+    /** Sets {@link #sizeBytes}, and returns the size of the part that is copied into a buffer. */
+    private int measure(int headerBytes, ApiMessage message, ObjectSerializationCache cache, short version) {
         if (!pieces.isEmpty()) {
             throw new IllegalStateException("the pieces of the frame before were not taken");
         }
@@ -127,11 +145,14 @@ public final class MessageEncoder {
         if (frameBytes < 0 || sizes.totalSize() < 0) {
             throw new IllegalArgumentException("message of key " + message.apiKey() + " exceeds 2 GiB");
         }
-        int headBytes = Integer.BYTES + headerBytes + sizes.sizeExcludingZeroCopy();
-        head = allocator.directBuffer(headBytes, headBytes);
         sizeBytes = Integer.BYTES + (long) frameBytes;
+        return Integer.BYTES + headerBytes + sizes.sizeExcludingZeroCopy();
+    }
+
+    private FrameWritable begin(ByteBufAllocator allocator, int headBytes) {
+        head = allocator.directBuffer(headBytes, headBytes);
         FrameWritable out = new FrameWritable(head, pieces);
-        out.writeInt(frameBytes);
+        out.writeInt((int) (sizeBytes - Integer.BYTES));
         return out;
     }
 

@@ -21,6 +21,8 @@ public final class RequestDecoder {
 
     private final ApiCatalog catalog;
     private final int maxPlainBytes;
+    private final HeapMeter meter;
+    private final MeteredReadable readable;
     private String clientId = "";
     private byte[] clientIdBytes = new byte[0];
 
@@ -28,6 +30,13 @@ public final class RequestDecoder {
      * @param maxPlainBytes limit on the part of a request that is not records
      */
     public RequestDecoder(ApiCatalog catalog, int maxPlainBytes) {
+        this(catalog, maxPlainBytes, HeapMeter.NONE);
+    }
+
+    /** @param meter is charged for the decoded requests; {@link #decode} passes on its exception */
+    public RequestDecoder(ApiCatalog catalog, int maxPlainBytes, HeapMeter meter) {
+        this.meter = meter;
+        this.readable = new MeteredReadable(meter);
         this.catalog = catalog;
         this.maxPlainBytes = maxPlainBytes;
     }
@@ -51,6 +60,7 @@ public final class RequestDecoder {
         Api api = found.get();
         try {
             readClientId(frame);
+            meter.charge(clientIdBytes.length);
             if (!api.supports(version)) {
                 return refuseVersion(api, version, correlationId);
             }
@@ -58,12 +68,15 @@ public final class RequestDecoder {
                 skipTaggedFields(frame);
             }
             if (key == ApiKeys.PRODUCE.id && version < LegacyProduce.FIRST_DECODABLE_VERSION) {
-                return LegacyProduce.refuse(api, version, correlationId, clientId, frame, maxPlainBytes);
+                return LegacyProduce.refuse(api, version, correlationId, clientId, frame, maxPlainBytes, meter);
             }
-            FrameReadable readable = new FrameReadable(frame, maxPlainBytes, false);
+            boolean dataPath = key == ApiKeys.PRODUCE.id || key == ApiKeys.FETCH.id;
+            readable.start(frame, maxPlainBytes, dataPath ? HeapMeter.PARTITION_BYTES : HeapMeter.ELEMENT_BYTES);
             ApiMessage body = api.newRequest();
             body.read(readable, version);
             return new DecodedRequest(api, version, correlationId, clientId, body, readable.viewed(), Optional.empty());
+        } catch (HeapMeter.ExhaustedException e) {
+            throw e;
         } catch (RuntimeException e) { // whatever the generated classes throw at bytes that are not such a message
             String detail = e instanceof BufferUnderflowException ? "a length exceeds the frame" : e.toString();
             throw new InvalidRequestException("malformed " + api.name() + " version " + version + ": " + detail);

@@ -9,6 +9,7 @@ import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.view.TopicNames;
+import io.braid.protocol.HeapMeter;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
@@ -43,6 +44,9 @@ public final class FetchHandler implements ApiHandler {
     private static final short FIRST_FLEXIBLE_VERSION = 12;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
+    /** Limits the wait of a fetch whose memory other requests may need; the default of Kafka's consumer. */
+    private static final int SCARCE_MEMORY_WAIT_MS = 500;
+
     private final FetchService service;
     private final TrafficListener traffic;
     private final Authorizer authorizer;
@@ -73,7 +77,6 @@ public final class FetchHandler implements ApiHandler {
                 PooledByteBufAllocator.DEFAULT,
                 limits,
                 new FetchBudget(limits.maxHeldBytes()),
-                new FetchSessions.Slots(limits.maxSessions()),
                 new AtomicInteger());
         this.traffic = traffic;
         this.authorizer = authorizer;
@@ -92,7 +95,7 @@ public final class FetchHandler implements ApiHandler {
 
     /** Incremental sessions that are open; any thread. */
     public int sessions() {
-        return service.limits().maxSessions() - service.slots().free();
+        return (int) service.limits().sessionSlots().used();
     }
 
     /** Has a fetch that waits for data answered with what there is. On the connection's event loop. */
@@ -123,18 +126,23 @@ public final class FetchHandler implements ApiHandler {
     /** The fetches of one connection, in order. Owned by its event loop. */
     private static final class Client {
         final EventExecutor eventLoop;
+        final FetchService service;
         final FetchSessions sessions;
         final ArrayDeque<RequestContext> fetches = new ArrayDeque<>();
         FetchRound round;
 
-        Client(EventExecutor eventLoop, FetchSessions sessions) {
+        Client(EventExecutor eventLoop, FetchService service, FetchSessions sessions) {
+            this.service = service;
             this.eventLoop = eventLoop;
             this.sessions = sessions;
         }
     }
 
     private Client newClient(ConnectionState connection) {
-        Client client = new Client(connection.eventLoop(), new FetchSessions(service.slots()));
+        Client client = new Client(
+                connection.eventLoop(),
+                service.forConnection(),
+                new FetchSessions(service.limits(), connection.principal()));
         connection.put(client);
         connection.onClose(() -> {
             if (client.round != null) {
@@ -158,15 +166,16 @@ public final class FetchHandler implements ApiHandler {
         int epoch = request.sessionEpoch();
         if (epoch == FINAL_EPOCH || epoch == INITIAL_EPOCH) {
             end(client, id);
-            int newId = epoch == INITIAL_EPOCH && ctx.apiVersion() >= 7
-                    ? client.sessions.allocate()
-                    : FetchSession.NO_SESSION;
+            boolean wantsSession = epoch == INITIAL_EPOCH && ctx.apiVersion() >= 7;
+            long estimate = wantsSession ? HeapMeter.sessionBytes(request) : 0;
+            int newId = wantsSession ? client.sessions.allocate(estimate) : FetchSession.NO_SESSION;
             FetchSession session = new FetchSession(newId, namesById(ctx), client.eventLoop);
+            update(ctx, session, request);
             if (newId != FetchSession.NO_SESSION) {
                 session.advanceEpoch();
                 client.sessions.add(session);
+                client.sessions.tryCharge(session.heapBytes() - estimate); // never positive
             }
-            update(ctx, session, request);
             run(client, ctx, session, newId != FetchSession.NO_SESSION, true);
             return;
         }
@@ -181,16 +190,27 @@ public final class FetchHandler implements ApiHandler {
             done(client, ctx, failed(Errors.FETCH_SESSION_TOPIC_ID_ERROR, id));
         } else {
             session.advanceEpoch();
+            long before = session.heapBytes();
             update(ctx, session, request);
-            run(client, ctx, session, true, false);
+            if (client.sessions.tryCharge(session.heapBytes() - before)) {
+                run(client, ctx, session, true, false);
+            } else { // like an eviction in Kafka: the client continues with a full fetch
+                end(client, session, before);
+                done(client, ctx, failed(Errors.FETCH_SESSION_ID_NOT_FOUND, FetchSession.NO_SESSION));
+            }
         }
     }
 
     private void end(Client client, int id) {
-        FetchSession old = client.sessions.remove(id);
+        FetchSession old = client.sessions.get(id);
         if (old != null) {
-            FetchRound.removeInterests(service, old.partitions());
+            end(client, old, old.heapBytes());
         }
+    }
+
+    private void end(Client client, FetchSession session, long chargedBytes) {
+        client.sessions.remove(session, chargedBytes);
+        FetchRound.removeInterests(service, session.partitions());
     }
 
     private void update(RequestContext ctx, FetchSession session, FetchRequestData request) {
@@ -227,7 +247,7 @@ public final class FetchHandler implements ApiHandler {
         int maxBytes = Math.min(request.maxBytes(), service.limits().maxResponseBytes());
         int minBytes = session.partitions().isEmpty() && !keeps ? 0 : Math.min(request.minBytes(), maxBytes);
         client.round = new FetchRound(
-                service,
+                client.service,
                 session,
                 client.eventLoop,
                 new FetchTerms(
@@ -238,7 +258,9 @@ public final class FetchHandler implements ApiHandler {
                         maxBytes,
                         Math.min(
                                 Math.max(request.maxWaitMs(), 0),
-                                service.limits().maxWaitMs()),
+                                ctx.isMemoryScarce()
+                                        ? SCARCE_MEMORY_WAIT_MS
+                                        : service.limits().maxWaitMs()),
                         topic -> authorizer.allowsOnTopic(caller, AclOperation.READ, topic),
                         prefix -> authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix),
                         request.rackId(),

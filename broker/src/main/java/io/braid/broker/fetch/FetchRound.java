@@ -61,7 +61,7 @@ final class FetchRound {
     private boolean looking;
     private int looks;
     private boolean overdue;
-    private boolean overQuota; // at the latest read
+    private boolean overQuota; // or out of memory for records, at the latest read
     private Future<?> timer;
     private boolean waits;
 
@@ -236,7 +236,7 @@ final class FetchRound {
     private FetchReading.Found read(List<FetchPartition> partitions) {
         // The quota is checked and charged here and not on arrival, because many fetches may wait for the same records.
         int allowedBytes = quota.allowedBytes();
-        overQuota = allowedBytes == 0;
+        overQuota = allowedBytes == 0 || service.budget().excludesConnection();
         if (overQuota) {
             return FetchReading.readNothing(partitions);
         }

@@ -24,8 +24,13 @@ record FetchService(
         ByteBufAllocator allocator,
         FetchLimits limits,
         FetchBudget budget,
-        FetchSessions.Slots slots,
         AtomicInteger waiting) {
+    /** Returns the same service with a budget that also counts the records of one connection. */
+    FetchService forConnection() {
+        return new FetchService(
+                shards, metadata, names, selector, readers, allocator, limits, budget.forConnection(), waiting);
+    }
+
     ClusterImage image() {
         return metadata.image();
     }

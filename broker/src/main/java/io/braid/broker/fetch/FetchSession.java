@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.protocol.HeapMeter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +38,7 @@ final class FetchSession {
     private volatile long wakeAtBytes = NOBODY_WAITS;
 
     private int epoch;
+    private long heapBytes;
     private Runnable waiting;
 
     /** @param byTopicId whether its requests name topics by their ids; the keys of a session are all of one kind */
@@ -65,7 +67,11 @@ final class FetchSession {
 
     /** The partition with this key, added if the session does not have it; it is looked at in the next round. */
     FetchPartition ask(FetchKey key) {
+        int before = partitions.size();
         FetchPartition partition = partitions.computeIfAbsent(key, k -> new FetchPartition(this, k));
+        if (partitions.size() > before) {
+            heapBytes += HeapMeter.sessionBytes(key.topic());
+        }
         markReady(partition);
         return partition;
     }
@@ -74,10 +80,16 @@ final class FetchSession {
     FetchPartition forget(FetchKey key) {
         FetchPartition gone = partitions.remove(key);
         if (gone != null) {
+            heapBytes -= HeapMeter.sessionBytes(key.topic());
             gone.inReadyList(
                     false); // it is passed over there: to look for it each time would take for ever with very many
         }
         return gone;
+    }
+
+    /** The estimated heap of its partitions. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     Collection<FetchPartition> partitions() {

@@ -1,9 +1,9 @@
 package io.braid.broker.fetch;
 
+import io.braid.protocol.Principal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The fetch sessions of one connection. Owned by its event loop.
@@ -12,32 +12,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * new one, as KIP-227 provides for.
  */
 final class FetchSessions {
-    /** How many sessions all connections may hold together. Thread-safe. */
-    static final class Slots {
-        private final AtomicInteger free;
-
-        Slots(int total) {
-            this.free = new AtomicInteger(total);
-        }
-
-        boolean take() {
-            return free.getAndUpdate(n -> n > 0 ? n - 1 : 0) > 0;
-        }
-
-        void giveBack(int n) {
-            free.addAndGet(n);
-        }
-
-        int free() {
-            return free.get();
-        }
-    }
-
     private final Map<Integer, FetchSession> sessions = new HashMap<>();
-    private final Slots slots;
+    private final FetchLimits limits;
+    private final Principal user;
+    private long chargedBytes; // for all of these sessions
 
-    FetchSessions(Slots slots) {
-        this.slots = slots;
+    FetchSessions(FetchLimits limits, Principal user) {
+        this.limits = limits;
+        this.user = user;
     }
 
     FetchSession get(int id) {
@@ -48,9 +30,17 @@ final class FetchSessions {
         return sessions.values();
     }
 
-    /** An unused id for a new session, or {@link FetchSession#NO_SESSION} when there is no slot for it. */
-    int allocate() {
-        if (!slots.take()) {
+    /**
+     * Returns an unused id for a new session, or {@link FetchSession#NO_SESSION} if there is no slot or no memory for it.
+     *
+     * @param heapBytes the estimate for its partitions, to be corrected by {@link #tryCharge}
+     */
+    int allocate(long heapBytes) {
+        if (!limits.sessionSlots().tryTake(user, 1)) {
+            return FetchSession.NO_SESSION;
+        }
+        if (!tryCharge(heapBytes)) {
+            limits.sessionSlots().release(user, 1);
             return FetchSession.NO_SESSION;
         }
         int id;
@@ -60,21 +50,31 @@ final class FetchSessions {
         return id;
     }
 
+    /** Charges the growth of a session, which may be negative. Returns false and charges nothing if there is no room. */
+    boolean tryCharge(long heapBytes) {
+        if (heapBytes < 0) {
+            limits.sessionHeap().release(user, -heapBytes);
+        } else if (!limits.sessionHeap().tryTake(user, heapBytes)) {
+            return false;
+        }
+        chargedBytes += heapBytes;
+        return true;
+    }
+
     void add(FetchSession session) {
         sessions.put(session.id(), session);
     }
 
-    /** Null when there is none. */
-    FetchSession remove(int id) {
-        FetchSession removed = sessions.remove(id);
-        if (removed != null) {
-            slots.giveBack(1);
-        }
-        return removed;
+    /** @param heapBytes the charge for this session */
+    void remove(FetchSession session, long heapBytes) {
+        sessions.remove(session.id());
+        limits.sessionSlots().release(user, 1);
+        tryCharge(-heapBytes);
     }
 
     void clear() {
-        slots.giveBack(sessions.size());
+        limits.sessionSlots().release(user, sessions.size());
+        tryCharge(-chargedBytes);
         sessions.clear();
     }
 }

@@ -10,6 +10,7 @@ import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.network.SharedBudget;
 import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,8 +35,13 @@ public final class Gateway implements RequestHandler, AutoCloseable {
      *
      * @param holdMs how long a request may take before its client is told to try again
      * @param maxHeldBytes of all requests that are held
+     * @param sessionHeap the heap of fetch sessions, which the gateway shares with the sessions of this broker
      */
-    public record Settings(long holdMs, long maxHeldBytes) {}
+    public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {
+        public Settings(long holdMs, long maxHeldBytes) {
+            this(holdMs, maxHeldBytes, SharedBudget.UNLIMITED);
+        }
+    }
 
     private final int brokerId;
     private final MetadataSource metadata;

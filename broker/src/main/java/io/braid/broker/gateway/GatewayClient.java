@@ -44,7 +44,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         this.connection = connection;
         this.links = links;
         this.lane = new Lane<>(this, gateway.settings().holdMs());
-        this.fetches = new GatewayFetches(this);
+        this.fetches = new GatewayFetches(this, gateway.settings().sessionHeap(), connection.principal());
         connection.onClose(() -> {
             lane.onClosed();
             fetches.onClosed();

@@ -1,7 +1,10 @@
 package io.braid.broker.gateway;
 
 import io.braid.broker.gateway.Served.Result;
+import io.braid.protocol.HeapMeter;
+import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.SharedBudget;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -22,12 +25,17 @@ final class GatewayFetches {
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
     private final GatewayClient client;
+    private final SharedBudget sessionHeap;
+    private final Principal user;
     private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
     private SplitSession session = new SplitSession(SplitSession.NONE, false); // of the client, if it has one
+    private long chargedBytes; // for the session
     private int lastId;
     private boolean closed;
 
-    GatewayFetches(GatewayClient client) {
+    GatewayFetches(GatewayClient client, SharedBudget sessionHeap, Principal user) {
+        this.sessionHeap = sessionHeap;
+        this.user = user;
         this.client = client;
     }
 
@@ -41,6 +49,19 @@ final class GatewayFetches {
     /** What is under way is answered by the brokers that were asked. */
     void onClosed() {
         closed = true;
+        tryChargeSession(0);
+    }
+
+    /** Sets the charge for the session. Returns false and changes nothing if there is no room. */
+    private boolean tryChargeSession(long heapBytes) {
+        long more = (closed ? 0 : heapBytes) - chargedBytes;
+        if (more < 0) {
+            sessionHeap.release(user, -more);
+        } else if (!sessionHeap.tryTake(user, more)) {
+            return false;
+        }
+        chargedBytes += more;
+        return true;
     }
 
     private void serve(RequestContext context) {
@@ -48,12 +69,19 @@ final class GatewayFetches {
         boolean byId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
         int epoch = request.sessionEpoch();
         if (epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH) {
-            boolean keeps = epoch == INITIAL_EPOCH && context.apiVersion() >= FIRST_VERSION_WITH_SESSIONS;
+            boolean keeps = epoch == INITIAL_EPOCH
+                    && context.apiVersion() >= FIRST_VERSION_WITH_SESSIONS
+                    && tryChargeSession(HeapMeter.sessionBytes(request));
             lastId = !keeps ? lastId : lastId == Integer.MAX_VALUE ? 1 : lastId + 1;
             SplitSession begun =
                     keeps ? new SplitSession(lastId, byId, session) : new SplitSession(SplitSession.NONE, byId);
-            session = keeps || request.sessionId() != SplitSession.NONE ? begun : session;
-            new Round(context, request, begun, true).start();
+            if (keeps) {
+                session = begun;
+            } else if (request.sessionId() != SplitSession.NONE) {
+                evictSession();
+            }
+            begun.update(request);
+            new Round(context, request, begun, true).ask();
         } else if (request.sessionId() != session.id() || session.id() == SplitSession.NONE) {
             done(context, new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         } else if (epoch != session.nextEpoch()) {
@@ -62,8 +90,19 @@ final class GatewayFetches {
             done(context, failed(Errors.FETCH_SESSION_TOPIC_ID_ERROR));
         } else {
             session.advanceEpoch();
-            new Round(context, request, session, false).start();
+            session.update(request);
+            if (tryChargeSession(session.heapBytes())) {
+                new Round(context, request, session, false).ask();
+            } else { // like an eviction in Kafka: the client continues with a full fetch
+                evictSession();
+                done(context, failed(Errors.FETCH_SESSION_ID_NOT_FOUND));
+            }
         }
+    }
+
+    private void evictSession() {
+        session = session.evicted();
+        tryChargeSession(0);
     }
 
     private FetchResponseData failed(Errors error) {
@@ -96,11 +135,6 @@ final class GatewayFetches {
             this.of = of;
             this.all = all;
             this.deadlineMs = GatewayClient.nowMs() + Math.max(0, request.maxWaitMs());
-        }
-
-        void start() {
-            of.update(request);
-            ask();
         }
 
         private int leftMs() {

@@ -1,5 +1,6 @@
 package io.braid.broker.gateway;
 
+import io.braid.protocol.HeapMeter;
 import io.braid.protocol.records.FetchedRecords;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,6 +79,7 @@ final class SplitSession {
     private final Map<Key, Row> rows = new LinkedHashMap<>();
     private final Map<Integer, Leg> legs = new HashMap<>();
     private long mapVersion = -1;
+    private long heapBytes;
 
     // Of the answer that is being put together.
     private final Map<Key, PartitionData> found = new LinkedHashMap<>();
@@ -109,6 +111,16 @@ final class SplitSession {
         return byTopicId;
     }
 
+    /** The estimated heap of its partitions. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Drops all partitions. The ids of the sessions with leaders stay, so that the client's next session ends them. */
+    SplitSession evicted() {
+        return new SplitSession(NONE, byTopicId, this);
+    }
+
     /** The epoch that the client's next request must have. */
     int nextEpoch() {
         return nextEpoch;
@@ -129,6 +141,9 @@ final class SplitSession {
             for (FetchPartition partition : topic.partitions()) {
                 Key key = key(topic.topic(), topic.topicId(), partition.partition());
                 Row row = rows.computeIfAbsent(key, k -> new Row());
+                if (row.asked == null) {
+                    heapBytes += HeapMeter.sessionBytes(key.topic());
+                }
                 row.asked = partition;
                 if (row.leader == Routing.NOBODY) {
                     mapVersion = -1; // has to be looked up
@@ -142,6 +157,7 @@ final class SplitSession {
                 Key key = key(topic.topic(), topic.topicId(), partition);
                 Row gone = rows.remove(key);
                 if (gone != null) {
+                    heapBytes -= HeapMeter.sessionBytes(key.topic());
                     leave(key, gone);
                 }
             }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.requests.ApiError;
  * A move is not cancelled here either, since other partitions move too.
  */
 public final class AlterPartitionReassignmentsHandler
-        implements AnsweringHandler<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
+        implements ChargingHandler<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -36,7 +36,7 @@ public final class AlterPartitionReassignmentsHandler
 
     @Override
     public CompletableFuture<AlterPartitionReassignmentsResponseData> answer(
-            Caller caller, short version, AlterPartitionReassignmentsRequestData request) {
+            Caller caller, short version, AlterPartitionReassignmentsRequestData request, ResponseMemory memory) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
@@ -51,6 +51,7 @@ public final class AlterPartitionReassignmentsHandler
                             .setName(topic.name())
                             .setPartitions(topic.partitions().stream()
                                     .map(partition -> result(partition, outcome(image, topic.name(), known, partition)))
+                                    .map(result -> memory.charge(result, version))
                                     .toList()));
         });
         return CompletableFuture.completedFuture(response);

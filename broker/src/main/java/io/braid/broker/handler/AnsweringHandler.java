@@ -30,6 +30,11 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
      */
     CompletableFuture<R> answer(Caller caller, short version, Q request);
 
+    /** Calls {@link #answer}. A handler that needs more of the context than the caller overrides it. */
+    default CompletableFuture<R> answerRequest(RequestContext context, Q request) {
+        return answer(Caller.of(context), context.apiVersion(), request);
+    }
+
     /** The answer to {@code request} that says that all of it failed with {@code error}. */
     R failure(short version, Q request, Errors error);
 
@@ -52,7 +57,7 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
         }
         try {
             executor.execute(() -> {
-                var unused = started(context, version, request)
+                var unused = started(context, request)
                         .whenComplete((response, thrown) -> finish(context, version, request, response, thrown));
             });
         } catch (RejectedExecutionException e) {
@@ -70,9 +75,9 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
         }
     }
 
-    private CompletableFuture<R> started(RequestContext context, short version, Q request) {
+    private CompletableFuture<R> started(RequestContext context, Q request) {
         try {
-            return answer(Caller.of(context), version, request);
+            return answerRequest(context, request);
         } catch (RuntimeException | StackOverflowError e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -35,7 +35,12 @@ import org.apache.kafka.common.requests.ApiError;
  * broker's image has it, with the number of partitions, the replication factor and every effective config. One bad
  * topic does not hurt the others.
  */
-public final class CreateTopicsHandler implements AnsweringHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
+public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
+
+    private static final short FIRST_VERSION_WITH_CONFIGS = 5;
+
+    /** The estimated size of a topic's configs in the response. */
+    private static final int CONFIGS_BYTES = 2048;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -59,7 +64,7 @@ public final class CreateTopicsHandler implements AnsweringHandler<CreateTopicsR
 
     @Override
     public CompletableFuture<CreateTopicsResponseData> answer(
-            Caller caller, short version, CreateTopicsRequestData request) {
+            Caller caller, short version, CreateTopicsRequestData request, ResponseMemory memory) {
         ClusterImage image = metadata.image();
         DynamicConfigs dynamic = creator.dynamic(image);
         Set<String> repeated = repeatedNames(request);
@@ -74,7 +79,7 @@ public final class CreateTopicsHandler implements AnsweringHandler<CreateTopicsR
             refusal.ifPresentOrElse(error -> refused.put(topic.name(), error), () -> sound.add(planned));
         }
         return Deadline.within(request.timeoutMs(), creator.create(sound, request.validateOnly()))
-                .thenApplyAsync(items -> response(caller, image, refused, sound, items), background);
+                .thenApplyAsync(items -> response(caller, version, image, refused, sound, items, memory), background);
     }
 
     @Override
@@ -140,10 +145,12 @@ public final class CreateTopicsHandler implements AnsweringHandler<CreateTopicsR
 
     private CreateTopicsResponseData response(
             Caller caller,
+            short version,
             ClusterImage image,
             Map<String, ApiError> refused,
             List<NewTopic> sound,
-            List<CommandResult.Item> items) {
+            List<CommandResult.Item> items,
+            ResponseMemory memory) {
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         DynamicConfigs dynamic = creator.dynamic(image);
         Map<Described, List<CreatableTopicConfigs>> described = new HashMap<>();
@@ -158,14 +165,16 @@ public final class CreateTopicsHandler implements AnsweringHandler<CreateTopicsR
                     .setName(topic.name())
                     .setTopicId(topic.id())
                     .setErrorMessage(null);
-            if (authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE_CONFIGS, topic.name())) {
+            if (!authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE_CONFIGS, topic.name())) {
+                result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+            } else if (version >= FIRST_VERSION_WITH_CONFIGS && !memory.tryCharge(CONFIGS_BYTES)) {
+                result.setTopicConfigErrorCode(Errors.POLICY_VIOLATION.code()); // the topic itself was created
+            } else if (version >= FIRST_VERSION_WITH_CONFIGS) {
                 result.setNumPartitions(item.partitionCount())
                         .setReplicationFactor((short) item.replicationFactor())
                         .setConfigs(described.computeIfAbsent(
                                 new Described(topic.configs(), TopicCreator.rules(image, topic.name())),
                                 same -> describe(same, dynamic)));
-            } else {
-                result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             }
             response.topics().add(result);
         }

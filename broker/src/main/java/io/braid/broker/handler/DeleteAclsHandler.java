@@ -28,7 +28,9 @@ import org.apache.kafka.common.requests.ApiError;
  * DeleteAcls: takes away what filters are about, and says what that was. {@link Errors#SECURITY_DISABLED} on a node without
  * access control.
  */
-public final class DeleteAclsHandler implements AnsweringHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
+public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
+
+    private static final long MATCH_BYTES = 64;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -44,7 +46,7 @@ public final class DeleteAclsHandler implements AnsweringHandler<DeleteAclsReque
 
     @Override
     public CompletableFuture<DeleteAclsResponseData> answer(
-            Caller caller, short version, DeleteAclsRequestData request) {
+            Caller caller, short version, DeleteAclsRequestData request, ResponseMemory memory) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
@@ -56,7 +58,7 @@ public final class DeleteAclsHandler implements AnsweringHandler<DeleteAclsReque
         return metadata.submit(new Command.AlterAcls(false, List.of()))
                 .thenComposeAsync(
                         current -> current.ok()
-                                ? delete(request)
+                                ? delete(request, memory)
                                 : CompletableFuture.completedFuture(failure(
                                         request,
                                         new ApiError(
@@ -67,7 +69,7 @@ public final class DeleteAclsHandler implements AnsweringHandler<DeleteAclsReque
                         background);
     }
 
-    private CompletableFuture<DeleteAclsResponseData> delete(DeleteAclsRequestData request) {
+    private CompletableFuture<DeleteAclsResponseData> delete(DeleteAclsRequestData request, ResponseMemory memory) {
         List<AclBindingFilter> filters = request.filters().stream()
                 .map(filter -> AclFilters.of(
                         filter.resourceTypeFilter(),
@@ -80,7 +82,8 @@ public final class DeleteAclsHandler implements AnsweringHandler<DeleteAclsReque
                 .toList();
         List<List<AclBinding>> found = AclFilters.find(
                 metadata.image().acls(),
-                filters.stream().filter(filter -> !filter.isUnknown()).toList());
+                filters.stream().filter(filter -> !filter.isUnknown()).toList(),
+                acl -> memory.charge(bytesOf(acl)));
         Set<AclBinding> all = new LinkedHashSet<>();
         found.forEach(all::addAll);
         if (all.size() > Limits.MAX_ACLS_AT_ONCE) {
@@ -105,6 +108,14 @@ public final class DeleteAclsHandler implements AnsweringHandler<DeleteAclsReque
             }
             return answer(filters, found, errors);
         });
+    }
+
+    /** Estimates a match in the response. Each filter lists its own matches, so an ACL can appear many times. */
+    private static long bytesOf(AclBinding acl) {
+        return MATCH_BYTES
+                + acl.pattern().name().length()
+                + acl.entry().principal().length()
+                + acl.entry().host().length();
     }
 
     /** What was found and could be taken away; somebody else may have been faster. */

@@ -31,7 +31,10 @@ import org.apache.kafka.common.requests.ApiError;
  * subscriptions to the metrics of clients.
  */
 public final class DescribeConfigsHandler
-        implements AnsweringHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
+        implements ChargingHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
+
+    /** The estimated heap of an entry with its synonyms. Its strings are shared with the metadata. */
+    private static final int ENTRY_BYTES = 192;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -45,7 +48,7 @@ public final class DescribeConfigsHandler
 
     @Override
     public CompletableFuture<DescribeConfigsResponseData> answer(
-            Caller caller, short version, DescribeConfigsRequestData request) {
+            Caller caller, short version, DescribeConfigsRequestData request, ResponseMemory memory) {
         ClusterImage image = metadata.image();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
         Map<Likeness, List<DescribeConfigsResourceResult>> told = new HashMap<>();
@@ -58,7 +61,7 @@ public final class DescribeConfigsHandler
                     .or(() -> missing(image, resource));
             response.results()
                     .add(refusal.map(error -> failed(asked, error))
-                            .orElseGet(() -> described(image, request, asked, resource, told)));
+                            .orElseGet(() -> described(image, request, asked, resource, told, memory)));
         }
         return CompletableFuture.completedFuture(response);
     }
@@ -86,7 +89,8 @@ public final class DescribeConfigsHandler
             DescribeConfigsRequestData request,
             DescribeConfigsResource asked,
             ConfigResource resource,
-            Map<Likeness, List<DescribeConfigsResourceResult>> told) {
+            Map<Likeness, List<DescribeConfigsResourceResult>> told,
+            ResponseMemory memory) {
         Set<String> keys = asked.configurationKeys() == null ? Set.of() : new HashSet<>(asked.configurationKeys());
         boolean topic = resource.type() == ConfigResource.Type.TOPIC
                 && RuleName.prefix(resource).isEmpty();
@@ -94,8 +98,8 @@ public final class DescribeConfigsHandler
                 ? told.computeIfAbsent(
                         new Likeness(
                                 ConfigPlace.of(resource).in(image), TopicCreator.rules(image, resource.name()), keys),
-                        likeness -> entries(image, request, resource, keys))
-                : entries(image, request, resource, keys);
+                        likeness -> entries(image, request, resource, keys, memory))
+                : entries(image, request, resource, keys, memory);
         return new DescribeConfigsResult()
                 .setResourceType(asked.resourceType())
                 .setResourceName(asked.resourceName())
@@ -105,13 +109,18 @@ public final class DescribeConfigsHandler
 
     /** @param keys those that are asked for; none for all */
     private List<DescribeConfigsResourceResult> entries(
-            ClusterImage image, DescribeConfigsRequestData request, ConfigResource resource, Set<String> keys) {
+            ClusterImage image,
+            DescribeConfigsRequestData request,
+            ConfigResource resource,
+            Set<String> keys,
+            ResponseMemory memory) {
         List<DescribeConfigsResourceResult> entries = new ArrayList<>();
         for (ConfigEntry entry : configs.describe(image, resource)) {
             if (keys.isEmpty() || keys.contains(entry.name())) {
                 entries.add(described(entry, request.includeSynonyms(), request.includeDocumentation()));
             }
         }
+        memory.charge((long) ENTRY_BYTES * entries.size());
         return entries;
     }
 

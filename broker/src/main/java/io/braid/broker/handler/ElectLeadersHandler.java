@@ -27,10 +27,14 @@ import org.apache.kafka.common.requests.ApiError;
  * ElectLeaders. A partition's leader is that of its shard, so an election is one of shards: all partitions of a shard get
  * its outcome, and those that were not named change their leader too. The controllers decide.
  */
-public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
+public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
 
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
+
+    // The estimated heap of a partition's result, and of an error message without the topic name in it.
+    private static final int ROW_BYTES = 32;
+    private static final int MESSAGE_BYTES = 96;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -47,7 +51,7 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
 
     @Override
     public CompletableFuture<ElectLeadersResponseData> answer(
-            Caller caller, short version, ElectLeadersRequestData request) {
+            Caller caller, short version, ElectLeadersRequestData request, ResponseMemory memory) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
@@ -57,7 +61,8 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
         }
         Command.Election election = Command.Election.of(type);
         if (request.topicPartitions() == null) {
-            return elect(request, election, Set.of()).thenApplyAsync(this::allThatNeededOne, background);
+            return elect(request, election, Set.of())
+                    .thenApplyAsync(outcomes -> allThatNeededOne(outcomes, memory), background);
         }
         ClusterImage image = metadata.image();
         Set<Integer> shards = new TreeSet<>();
@@ -67,9 +72,9 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
             }
         }
         return shards.isEmpty()
-                ? CompletableFuture.completedFuture(named(request, image, Map.of()))
+                ? CompletableFuture.completedFuture(named(request, image, Map.of(), memory))
                 : elect(request, election, shards)
-                        .thenApplyAsync(outcomes -> named(request, image, outcomes), background);
+                        .thenApplyAsync(outcomes -> named(request, image, outcomes, memory), background);
     }
 
     /** The outcome for each shard by its id; for all shards only of those that needed an election. */
@@ -110,7 +115,7 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
         return response;
     }
 
-    private ElectLeadersResponseData allThatNeededOne(Map<Integer, ApiError> outcomes) {
+    private ElectLeadersResponseData allThatNeededOne(Map<Integer, ApiError> outcomes, ResponseMemory memory) {
         ElectLeadersResponseData response = new ElectLeadersResponseData();
         if (outcomes.isEmpty()) {
             return response;
@@ -120,6 +125,7 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
             for (int partition = 0; partition < topic.partitionCount(); partition++) {
                 ApiError outcome = outcomes.get(topic.shardOf(partition));
                 if (outcome != null) {
+                    memory.charge(ROW_BYTES);
                     add(result, partition, outcome);
                 }
             }
@@ -131,14 +137,17 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
     }
 
     private static ElectLeadersResponseData named(
-            ElectLeadersRequestData request, ClusterImage image, Map<Integer, ApiError> outcomes) {
+            ElectLeadersRequestData request,
+            ClusterImage image,
+            Map<Integer, ApiError> outcomes,
+            ResponseMemory memory) {
         ElectLeadersResponseData response = new ElectLeadersResponseData();
         for (TopicPartitions topic : request.topicPartitions()) {
             ReplicaElectionResult result = new ReplicaElectionResult().setTopic(topic.topic());
             for (int partition : topic.partitions()) {
                 ApiError outcome = shardOf(image, topic.topic(), partition)
                         .map(outcomes::get)
-                        .orElseGet(() -> unknown(image, topic.topic(), partition));
+                        .orElseGet(() -> unknown(image, topic.topic(), partition, memory));
                 add(result, partition, outcome);
             }
             response.replicaElectionResults().add(result);
@@ -152,7 +161,8 @@ public final class ElectLeadersHandler implements AnsweringHandler<ElectLeadersR
                 .map(topic -> topic.shardOf(partition));
     }
 
-    private static ApiError unknown(ClusterImage image, String name, int partition) {
+    private static ApiError unknown(ClusterImage image, String name, int partition, ResponseMemory memory) {
+        memory.charge(MESSAGE_BYTES + 2L * name.length());
         Optional<TopicImage> topic = image.topic(name);
         return new ApiError(
                 Errors.UNKNOWN_TOPIC_OR_PARTITION,

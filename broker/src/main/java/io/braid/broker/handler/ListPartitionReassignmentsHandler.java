@@ -20,7 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** ListPartitionReassignments: the partitions of shards that move, with the replicas that are added and removed. */
 public final class ListPartitionReassignmentsHandler
-        implements AnsweringHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
+        implements ChargingHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
+
+    /** The estimated heap of a partition's row. Its lists are shared with the metadata. */
+    private static final int ROW_BYTES = 40;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -40,19 +43,20 @@ public final class ListPartitionReassignmentsHandler
 
     @Override
     public CompletableFuture<ListPartitionReassignmentsResponseData> answer(
-            Caller caller, short version, ListPartitionReassignmentsRequestData request) {
+            Caller caller, short version, ListPartitionReassignmentsRequestData request, ResponseMemory memory) {
         return CompletableFuture.completedFuture(
                 authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)
-                        ? list(request, metadata.image())
+                        ? list(request, metadata.image(), memory)
                         : failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
     }
 
     private static ListPartitionReassignmentsResponseData list(
-            ListPartitionReassignmentsRequestData request, ClusterImage image) {
+            ListPartitionReassignmentsRequestData request, ClusterImage image, ResponseMemory memory) {
         List<OngoingTopicReassignment> topics = new ArrayList<>();
         if (image.shards().stream().anyMatch(ShardImage::moving)) {
             if (request.topics() == null) {
-                image.forEachTopic(topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics));
+                image.forEachTopic(
+                        topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics, memory));
             } else {
                 for (ListPartitionReassignmentsTopics asked : request.topics()) {
                     image.topic(asked.name())
@@ -62,7 +66,8 @@ public final class ListPartitionReassignmentsHandler
                                     asked.partitionIndexes().stream()
                                             .mapToInt(Integer::intValue)
                                             .filter(p -> p >= 0 && p < topic.partitionCount()),
-                                    topics));
+                                    topics,
+                                    memory));
                 }
             }
         }
@@ -72,11 +77,16 @@ public final class ListPartitionReassignmentsHandler
     }
 
     private static void add(
-            ClusterImage image, TopicImage topic, IntStream partitions, List<OngoingTopicReassignment> topics) {
+            ClusterImage image,
+            TopicImage topic,
+            IntStream partitions,
+            List<OngoingTopicReassignment> topics,
+            ResponseMemory memory) {
         List<OngoingPartitionReassignment> moving = new ArrayList<>();
         partitions.forEach(partition -> {
             ShardImage shard = image.shardOf(topic, partition);
             if (shard.moving()) {
+                memory.charge(ROW_BYTES);
                 moving.add(new OngoingPartitionReassignment()
                         .setPartitionIndex(partition)
                         .setReplicas(shard.replicas())

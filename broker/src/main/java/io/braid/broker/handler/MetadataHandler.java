@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
@@ -30,13 +31,14 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Metadata: the brokers, and topics with their partitions' leaders, replicas and in-sync replicas, each partition with
  * what its shard has. By name, by id (version 12 on), or all; a name that does not exist is created when the client and
- * the broker both allow it, and the answer waits for it.
+ * the broker both allow it, and the answer waits for it. If the response would be too large, its widest topics get
+ * {@link Errors#POLICY_VIOLATION} instead of partitions, so clients can still list all topics and use the others.
  *
  * <p>A leader is named only when it accepts writes (see {@link ShardReadiness}). Since every answer, and every hint in
  * the answers of the data path (KIP-951), comes from the one image of this broker, Metadata never lags behind an epoch
  * that the broker has announced.
  */
-public final class MetadataHandler implements AnsweringHandler<MetadataRequestData, MetadataResponseData> {
+public final class MetadataHandler implements ChargingHandler<MetadataRequestData, MetadataResponseData> {
 
     private static final short FIRST_VERSION_WITH_IDS = 12;
     private static final short FIRST_VERSION_WITH_OPERATIONS = 8;
@@ -85,26 +87,27 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
     }
 
     @Override
-    public CompletableFuture<MetadataResponseData> answer(Caller caller, short version, MetadataRequestData request) {
+    public CompletableFuture<MetadataResponseData> answer(
+            Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
         if (wantsAll(version, request)) {
-            return CompletableFuture.completedFuture(allTopics(caller, version, request));
+            return CompletableFuture.completedFuture(allTopics(caller, version, request, memory));
         }
         if (!isValid(version, request)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
         }
         if (request.topics().stream().anyMatch(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))) {
-            return CompletableFuture.completedFuture(topicsById(caller, version, request));
+            return CompletableFuture.completedFuture(topicsById(caller, version, request, memory));
         }
         Set<String> names = new LinkedHashSet<>();
         request.topics().forEach(topic -> names.add(topic.name()));
         Set<String> missing = missingToCreate(caller, request, names);
         if (missing.isEmpty()) {
-            return CompletableFuture.completedFuture(topicsByName(caller, version, request, names, Map.of()));
+            return CompletableFuture.completedFuture(topicsByName(caller, version, request, names, Map.of(), memory));
         }
         return autoCreator
                 .create(missing)
                 .completeOnTimeout(Map.of(), CREATE_WAIT_MS, TimeUnit.MILLISECONDS)
-                .thenApply(failures -> topicsByName(caller, version, request, names, failures));
+                .thenApply(failures -> topicsByName(caller, version, request, names, failures, memory));
     }
 
     @Override
@@ -114,7 +117,7 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
                 .data();
     }
 
-    private static boolean wantsAll(short version, MetadataRequestData request) {
+    static boolean wantsAll(short version, MetadataRequestData request) {
         return request.topics() == null || (version == 0 && request.topics().isEmpty());
     }
 
@@ -133,29 +136,35 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
 
     // ---- all topics
 
-    private MetadataResponseData allTopics(Caller caller, short version, MetadataRequestData request) {
+    private MetadataResponseData allTopics(
+            Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
-        List<TopicImage> visible = new ArrayList<>(view.image().topicCount());
+        ArrayList<TopicImage> visible = new ArrayList<>(view.image().topicCount());
         view.image().forEachTopic(topic -> {
             if (authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, topic.name())) {
                 visible.add(topic);
             }
         });
+        visible.trimToSize();
+        memory.charge((long) Integer.BYTES * visible.size());
+        int maxPartitions = maxPartitions(visible, view, version, memory);
         boolean operations = wantsOperations(version, request);
         return new StreamedMetadataResponse(
                 frame(caller, version, request, view), visible.size(), () -> visible.stream()
-                        .map(topic -> describe(caller, version, operations, view, topic))
+                        .map(topic -> describe(caller, version, operations, view, topic, maxPartitions))
                         .iterator());
     }
 
     // ---- by id
 
-    private MetadataResponseData topicsById(Caller caller, short version, MetadataRequestData request) {
+    private MetadataResponseData topicsById(
+            Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
         MetadataResponseData response = frame(caller, version, request, view);
         Set<Uuid> ids = new LinkedHashSet<>();
         request.topics().forEach(topic -> ids.add(topic.topicId()));
         ids.remove(Uuid.ZERO_UUID);
+        int maxPartitions = maxPartitions(visible(caller, ids, view.image()::topic), view, version, memory);
         for (Uuid id : ids) {
             Optional<TopicImage> topic = view.image().topic(id);
             if (topic.isEmpty()) {
@@ -164,7 +173,9 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
                 response.topics()
                         .add(noTopic(Errors.TOPIC_AUTHORIZATION_FAILED, null).setTopicId(id));
             } else {
-                response.topics().add(describe(caller, version, wantsOperations(version, request), view, topic.get()));
+                response.topics()
+                        .add(describe(
+                                caller, version, wantsOperations(version, request), view, topic.get(), maxPartitions));
             }
         }
         return response;
@@ -198,8 +209,10 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
             short version,
             MetadataRequestData request,
             Collection<String> names,
-            Map<String, Errors> failures) {
+            Map<String, Errors> failures,
+            ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
+        int maxPartitions = maxPartitions(visible(caller, names, view.image()::topic), view, version, memory);
         MetadataResponseData response = frame(caller, version, request, view);
         for (String name : names) {
             if (!mayDescribe(caller, name)) {
@@ -208,7 +221,9 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
             }
             Optional<TopicImage> topic = view.image().topic(name);
             if (topic.isPresent()) {
-                response.topics().add(describe(caller, version, wantsOperations(version, request), view, topic.get()));
+                response.topics()
+                        .add(describe(
+                                caller, version, wantsOperations(version, request), view, topic.get(), maxPartitions));
             } else if (request.allowAutoTopicCreation()
                     && autoCreate.test(view.image(), name)
                     && !mayCreate(caller, name)) {
@@ -224,6 +239,28 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
     }
 
     // ---- parts of an answer
+
+    private <K> List<TopicImage> visible(Caller caller, Collection<K> keys, Function<K, Optional<TopicImage>> find) {
+        List<TopicImage> topics = new ArrayList<>(keys.size());
+        for (K key : keys) {
+            find.apply(key)
+                    .filter(topic -> authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, topic.name()))
+                    .ifPresent(topics::add);
+        }
+        return topics;
+    }
+
+    /** See {@link MetadataSize#maxPartitions}. Fails the request if not even the names fit. */
+    private static int maxPartitions(List<TopicImage> topics, ListenerView view, short version, ResponseMemory memory) {
+        int maxPartitions = MetadataSize.maxPartitions(topics, view, version, memory.maxWireBytes());
+        if (maxPartitions < 0) {
+            throw memory.rejectAsTooLarge();
+        }
+        if (maxPartitions < Integer.MAX_VALUE) {
+            memory.onTruncated();
+        }
+        return maxPartitions;
+    }
 
     /** The answer without topics. */
     private MetadataResponseData frame(Caller caller, short version, MetadataRequestData request, ListenerView view) {
@@ -250,12 +287,15 @@ public final class MetadataHandler implements AnsweringHandler<MetadataRequestDa
     }
 
     private MetadataResponseTopic describe(
-            Caller caller, short version, boolean operations, ListenerView view, TopicImage topic) {
+            Caller caller, short version, boolean operations, ListenerView view, TopicImage topic, int maxPartitions) {
         MetadataResponseTopic answer = new MetadataResponseTopic()
                 .setName(topic.name())
                 .setTopicId(topic.id())
-                .setIsInternal(topic.internal())
-                .setPartitions(new MetadataPartitions(view, topic, version));
+                .setIsInternal(topic.internal());
+        if (topic.partitionCount() > maxPartitions) {
+            return answer.setErrorCode(Errors.POLICY_VIOLATION.code());
+        }
+        answer.setPartitions(new MetadataPartitions(view, topic, version));
         if (operations) {
             answer.setTopicAuthorizedOperations(authorizer.allowedOperations(caller, ResourceType.TOPIC, topic.name()));
         }

@@ -138,7 +138,7 @@ public final class WatchHandler implements ApiHandler {
         }
         if (waitMs == 0 || !request.added().isEmpty() || stopped || isNews(ctx, state)) {
             reply(ctx);
-        } else if (waitingTopics.get() + request.known().size() > MAX_WAITING_TOPICS) {
+        } else if (waitingTopics.get() + request.known().size() > MAX_WAITING_TOPICS || ctx.isMemoryScarce()) {
             ctx.reply(MetadataWatchResponse.failed(Errors.THROTTLING_QUOTA_EXCEEDED));
         } else {
             watcher.park(ctx, image, waitMs);

@@ -44,6 +44,11 @@ public final class AclFilters {
 
     /** The ACLs of each filter, in the order of the filters. Walks over all ACLs once if it must. */
     public static List<List<AclBinding>> find(Acls acls, List<AclBindingFilter> filters) {
+        return find(acls, filters, acl -> {});
+    }
+
+    /** As above, and calls {@code onMatch} before it adds a match. An exception from it ends the search. */
+    public static List<List<AclBinding>> find(Acls acls, List<AclBindingFilter> filters, Consumer<AclBinding> onMatch) {
         List<List<AclBinding>> found = new ArrayList<>();
         List<Consumer<AclBinding>> searching = new ArrayList<>();
         for (AclBindingFilter filter : filters) {
@@ -51,6 +56,7 @@ public final class AclFilters {
             found.add(matching);
             Consumer<AclBinding> take = acl -> {
                 if (filter.matches(acl)) {
+                    onMatch.accept(acl);
                     matching.add(acl);
                 }
             };

@@ -18,6 +18,22 @@ class FetchBudgetTest {
     }
 
     @Test
+    void exhaustedBudgetExcludesOnlyConnectionsWithUnreadResponses() {
+        FetchBudget budget = new FetchBudget(10 * SMALL);
+        FetchBudget stalled = budget.forConnection();
+        FetchBudget other = budget.forConnection();
+        stalled.take(9 * SMALL);
+        assertThat(stalled.excludesConnection()).isFalse();
+        stalled.take(9 * SMALL);
+        assertThat(stalled.excludesConnection()).isTrue();
+        assertThat(other.excludesConnection()).isFalse();
+        assertThat(other.take(9 * SMALL)).isEqualTo(SMALL);
+        stalled.give(10 * SMALL);
+        assertThat(stalled.excludesConnection()).isFalse();
+        assertThat(budget.heldBytes()).isEqualTo(SMALL);
+    }
+
+    @Test
     void whatIsGivenBackCanBeTakenAgain() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
         int granted = budget.take(10 * SMALL);

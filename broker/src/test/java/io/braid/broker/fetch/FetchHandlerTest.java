@@ -13,6 +13,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.SharedBudget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -38,7 +39,7 @@ class FetchHandlerTest {
             null,
             new NoTopics(),
             Runnable::run,
-            new FetchLimits(1 << 20, 10, 1000, 1 << 20),
+            new FetchLimits(1 << 20, new SharedBudget("slots", 10, false), SharedBudget.UNLIMITED, 1000, 1 << 20),
             new Unheard(),
             Authorizer.ALLOW_ALL,
             fetch -> ReadQuota.NONE);

@@ -1,5 +1,6 @@
 package io.braid.protocol.message;
 
+import io.braid.protocol.HeapMeter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +14,12 @@ import org.apache.kafka.common.Uuid;
  * {@link MalformedException}, and nothing is allocated for it. Owned by one thread.
  */
 public final class ByteReader {
+    private static final int LIST_ELEMENT_BYTES = 24;
+
     private final byte[] bytes;
     private int position;
     private final int end;
+    private HeapMeter meter = HeapMeter.NONE;
 
     public ByteReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
@@ -26,6 +30,17 @@ public final class ByteReader {
         this.bytes = bytes;
         this.position = offset;
         this.end = offset + length;
+    }
+
+    /** Charges lists and strings to the meter before they are allocated. */
+    ByteReader meteredBy(HeapMeter heap) {
+        meter = heap;
+        return this;
+    }
+
+    /** Charges the heap of a message that is nested in these bytes and decoded by other code. */
+    public void charge(long heapBytes) {
+        meter.charge(heapBytes);
     }
 
     public int remaining() {
@@ -117,6 +132,7 @@ public final class ByteReader {
 
     public String readString() {
         int length = readLength();
+        meter.charge(HeapMeter.STRING_BYTES + (long) length);
         String value = new String(bytes, position, length, StandardCharsets.UTF_8);
         position += length;
         return value;
@@ -138,6 +154,7 @@ public final class ByteReader {
     /** Elements take at least one byte each. */
     public <T> List<T> readList(Function<ByteReader, T> readElement) {
         int count = readLength();
+        meter.charge((long) count * LIST_ELEMENT_BYTES);
         List<T> values = new ArrayList<>(Math.min(count, 1024));
         for (int i = 0; i < count; i++) {
             values.add(readElement.apply(this));
@@ -157,7 +174,7 @@ public final class ByteReader {
             int tag = readVarint();
             int length = readLength();
             if (tag == 0) {
-                firstTag.accept(new ByteReader(bytes, position, length));
+                firstTag.accept(new ByteReader(bytes, position, length).meteredBy(meter));
             }
             position += length;
         }

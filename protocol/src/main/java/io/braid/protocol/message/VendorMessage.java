@@ -1,5 +1,6 @@
 package io.braid.protocol.message;
 
+import io.braid.protocol.HeapMeter;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Message;
@@ -59,7 +60,8 @@ public abstract class VendorMessage implements ApiMessage {
 
     @Override
     public void read(Readable in, short version) {
-        readFields(in.readArray(in.remaining()));
+        HeapMeter meter = in instanceof HeapMeter metered ? metered : HeapMeter.NONE;
+        readFields(new ByteReader(in.readArray(in.remaining())).meteredBy(meter));
     }
 
     /** The fields as they are written, tagged ones included. */
@@ -86,7 +88,10 @@ public abstract class VendorMessage implements ApiMessage {
 
     /** Reads what {@link #fields} gave. */
     protected final void readFields(byte[] fields) {
-        ByteReader in = new ByteReader(fields);
+        readFields(new ByteReader(fields));
+    }
+
+    private void readFields(ByteReader in) {
         decode(in);
         in.readTaggedFields(this::decodeExtension);
         in.expectEnd();

@@ -35,6 +35,11 @@ final class FrameReader {
         /** Whether a frame of this size is acceptable, asked before memory is given to it; 0 never is. */
         boolean accept(int frameBytes);
 
+        /** Whether an acceptable frame may be received now. If not, the handler calls {@link #resume} later. */
+        default boolean admit(int frameBytes) {
+            return true;
+        }
+
         /**
          * A frame is complete. The buffer is borrowed: retain it to keep it.
          *
@@ -191,6 +196,9 @@ final class FrameReader {
                 break;
             }
             int size = length;
+            if (!handler.admit(size)) {
+                return;
+            }
             if (size <= chunk.readableBytes()) {
                 lengthBytes = 0;
                 inFlight.add(size);
@@ -326,7 +334,7 @@ final class FrameReader {
         if (!ended && lengthBytes == LENGTH_BYTES && handler.ready()) {
             if (!handler.accept(length)) {
                 end();
-            } else if (length >= LARGE_FRAME_BYTES) {
+            } else if (length >= LARGE_FRAME_BYTES && handler.admit(length)) {
                 beginFrame(allocator, length, 0);
             }
         }

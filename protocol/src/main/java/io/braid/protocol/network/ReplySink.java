@@ -13,6 +13,11 @@ public interface ReplySink {
     /** Further requests of the connection are to wait, though this one is not answered yet. On its event loop. */
     default void mute(int ms) {}
 
+    /** Whether the connection holds shared request memory of which its user has little left. On its event loop. */
+    default boolean isMemoryScarce() {
+        return false;
+    }
+
     /** The request cannot be answered: its connection must end. Any thread. */
     void close(RequestContext request, String reason);
 }

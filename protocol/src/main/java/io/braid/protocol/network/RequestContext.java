@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -35,6 +36,8 @@ public final class RequestContext {
     private volatile Object outcome; // null until answered
     private volatile Consumer<ApiMessage> onAnswer; // null if nobody wants to know
     private volatile int muteMs;
+    private volatile ResponseGuard guard; // null if the response is not accounted for
+    private int heapBytes; // owned by the event loop
 
     static final Object NO_RESPONSE = new Object();
     private static final VarHandle OUTCOME;
@@ -243,6 +246,38 @@ public final class RequestContext {
         return muteMs;
     }
 
+    /** Passes the response through the guard before it is sent. Call it at most once, before the request reaches its handler. */
+    public void guardResponse(ResponseGuard responseGuard) {
+        guard = responseGuard;
+    }
+
+    public Optional<ResponseGuard> responseGuard() {
+        return Optional.ofNullable(guard);
+    }
+
+    /**
+     * Whether this request should be answered soon instead of waiting for an event, because its user's other requests need the memory. On the
+     * event loop of the connection.
+     */
+    public boolean isMemoryScarce() {
+        return sink.isMemoryScarce();
+    }
+
+    /** The estimated heap of the decoded request. */
+    int heapBytes() {
+        return heapBytes;
+    }
+
+    void heapBytes(int bytes) {
+        heapBytes = bytes;
+    }
+
+    void releaseGuard() {
+        if (guard != null) {
+            guard.release();
+        }
+    }
+
     private void aboutToAnswer(ApiMessage response) {
         Consumer<ApiMessage> action = onAnswer;
         if (action != null) {
@@ -256,9 +291,14 @@ public final class RequestContext {
      */
     public void reply(ApiMessage response) {
         Objects.requireNonNull(response, "response");
-        aboutToAnswer(response);
-        answer(response);
-        sink.reply(this, response);
+        ApiMessage admitted = guard == null ? response : guard.admit(response).orElse(null);
+        if (admitted == null) {
+            close("no memory for the response, and no error field to report it");
+            return;
+        }
+        aboutToAnswer(admitted);
+        answer(admitted);
+        sink.reply(this, admitted);
     }
 
     /** Finishes a request that gets no answer (Produce with acks=0). */
@@ -302,6 +342,9 @@ public final class RequestContext {
             throw new IllegalStateException("request of key " + apiKey + " was answered twice on " + connection);
         }
         frame.release();
+        if (!(sink instanceof ServerConnection)) { // a connection holds the response until it is encoded
+            releaseGuard();
+        }
     }
 
     /** The outcome of a request whose connection is to end instead of an answer. */

@@ -20,6 +20,7 @@ import java.util.Objects;
  * @param maxUnsentBytes responses that wait for the peer; the connection is not read while there are more
  * @param inFlightBytes the cap on bytes of requests that servers of this process share
  * @param security what is asked of those who connect
+ * @param budgets the memory that client connections share, and each user's part of it
  */
 public record ServerConfig(
         String listener,
@@ -34,7 +35,8 @@ public record ServerConfig(
         long maxInFlightBytes,
         int maxUnsentBytes,
         InFlightBytes inFlightBytes,
-        ListenerSecurity security) {
+        ListenerSecurity security,
+        ClientBudgets budgets) {
     /** The default of {@link #frameTimeout}, which also limits the time for a TLS handshake and for authentication. */
     public static final int FRAME_TIMEOUT_SECONDS = 30;
 
@@ -46,6 +48,7 @@ public record ServerConfig(
         Objects.requireNonNull(frameTimeout, "frameTimeout");
         Objects.requireNonNull(inFlightBytes, "inFlightBytes");
         Objects.requireNonNull(security, "security");
+        Objects.requireNonNull(budgets, "budgets");
     }
 
     /** A listener with default limits. */
@@ -63,7 +66,8 @@ public record ServerConfig(
                 32L << 20,
                 2 << 20,
                 new InFlightBytes(256L << 20),
-                ListenerSecurity.NONE);
+                ListenerSecurity.NONE,
+                ClientBudgets.UNLIMITED);
     }
 
     InetSocketAddress address() {
@@ -84,7 +88,8 @@ public record ServerConfig(
                 maxInFlightBytes,
                 maxUnsentBytes,
                 inFlightBytes,
-                security);
+                security,
+                budgets);
     }
 
     public ServerConfig withConnections(ConnectionQuota connections) {
@@ -101,7 +106,8 @@ public record ServerConfig(
                 maxInFlightBytes,
                 maxUnsentBytes,
                 inFlightBytes,
-                security);
+                security,
+                budgets);
     }
 
     public ServerConfig withTimeouts(Duration idleTimeout, Duration frameTimeout) {
@@ -118,7 +124,8 @@ public record ServerConfig(
                 maxInFlightBytes,
                 maxUnsentBytes,
                 inFlightBytes,
-                security);
+                security,
+                budgets);
     }
 
     /** Caps on one connection, and the one that servers share. */
@@ -137,7 +144,8 @@ public record ServerConfig(
                 maxInFlightBytes,
                 maxUnsentBytes,
                 inFlightBytes,
-                security);
+                security,
+                budgets);
     }
 
     public ServerConfig withSecurity(ListenerSecurity security) {
@@ -154,6 +162,25 @@ public record ServerConfig(
                 maxInFlightBytes,
                 maxUnsentBytes,
                 inFlightBytes,
-                security);
+                security,
+                budgets);
+    }
+
+    public ServerConfig withBudgets(ClientBudgets budgets) {
+        return new ServerConfig(
+                listener,
+                host,
+                port,
+                maxFrameBytes,
+                maxPlainFrameBytes,
+                connections,
+                idleTimeout,
+                frameTimeout,
+                maxInFlightRequests,
+                maxInFlightBytes,
+                maxUnsentBytes,
+                inFlightBytes,
+                security,
+                budgets);
     }
 }

@@ -3,6 +3,7 @@ package io.braid.protocol.network;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.DecodedRequest;
+import io.braid.protocol.HeapMeter;
 import io.braid.protocol.InvalidRequestException;
 import io.braid.protocol.MessageEncoder;
 import io.braid.protocol.RequestDecoder;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * already, asks the event loop to write what is ready: replies that come together go out with one flush.
  *
  * <p>The connection is not read while it has too many requests or bytes in flight, while its peer does not take its
- * responses, or while all connections together hold too much.
+ * responses, or while all connections together hold too much. If one of the {@link ClientBudgets} has no room, the frame, its decoding
+ * or the response waits, and the connection retries periodically.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
 final class ServerConnection extends ChannelInboundHandlerAdapter implements FrameReader.Handler, ReplySink {
@@ -46,6 +49,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
 
     /** A decoded request of up to this size that no longer needs its frame is not counted as bytes in flight. */
     private static final int SMALL_REQUEST_BYTES = 4 << 10;
+
+    private static final int BUDGET_RETRY_MS = 20;
+
+    /** A complete frame that waits for room to be decoded. Holds a reference to the buffer. */
+    private record UndecodedFrame(ByteBuf buffer, int index, int length, int chargedBytes) {}
 
     private final ConnectionState state;
     private final ServerConfig config;
@@ -55,6 +63,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private final RequestDecoder decoder;
     private final MessageEncoder encoder = new MessageEncoder();
     private final FrameReader reader;
+    private final RequestMemory requestMemory;
+    private final UnsentResponses unsent;
+    private final IntPredicate roomForResponse = this::chargeResponse;
     private final ArrayDeque<RequestContext> requests = new ArrayDeque<>(4);
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     /** Answers to requests whose answers need not wait for others. */
@@ -67,6 +78,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private ChannelHandlerContext context;
     /** Made of a message of a login that came without a request, and is answered so; null if none is under way. */
     private RequestContext bareLogin;
+
+    private UndecodedFrame undecoded; // null if there is none
+    private int waitingResponseBytes; // of the next response if it waits for room, else 0
+    private boolean waitsForBudget; // a retry is scheduled
 
     private long inFlightBytes;
     private boolean inRead; // between channelRead and channelReadComplete, which flushes
@@ -91,7 +106,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         this.catalog = catalog;
         this.handler = handler;
         this.listener = listener;
-        this.decoder = new RequestDecoder(catalog, config.maxPlainFrameBytes());
+        this.requestMemory = new RequestMemory(config.budgets(), state);
+        this.unsent = new UnsentResponses(config.budgets().responses(), state);
+        this.decoder = new RequestDecoder(
+                catalog,
+                config.maxPlainFrameBytes(),
+                config.budgets().requests().isUnlimited() ? HeapMeter.NONE : requestMemory);
         this.reader = new FrameReader(this, config.inFlightBytes());
         Arrival.Step first = config.security().tls().isPresent() ? Arrival.Step.HELLO : afterTls();
         this.arrival = new Arrival(from, first, System.nanoTime());
@@ -161,8 +181,19 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     @Override
+    public boolean admit(int frameBytes) {
+        if (requestMemory.tryReceive(frameBytes)) {
+            return true;
+        }
+        awaitBudget();
+        pause(true);
+        return false;
+    }
+
+    @Override
     public boolean ready() {
         boolean ready = !closing
+                && !waitsForBudget
                 && !muted()
                 && (state.loggedIn() || requests.isEmpty()) // each step of a login says what may come next
                 && requests.size() < config.maxInFlightRequests()
@@ -195,9 +226,20 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             config.inFlightBytes().release(chargedBytes);
             onViolation(e.getMessage());
             return;
+        } catch (HeapMeter.ExhaustedException e) {
+            if (requestMemory.isTooLarge()) {
+                config.inFlightBytes().release(chargedBytes);
+                onViolation(requestMemory.whyTooLarge());
+            } else {
+                undecoded = new UndecodedFrame(buffer.retain(), index, length, chargedBytes);
+                awaitBudget();
+                pause(true);
+            }
+            return;
         }
         FrameLease lease = lease(request, buffer, length, chargedBytes);
         RequestContext received = new RequestContext(state, request, receivedNs, length, this, lease);
+        received.heapBytes(requestMemory.onDecoded());
         if (request.api().answeredInAnyOrder()) {
             looseRequests++;
         } else {
@@ -222,6 +264,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         DecodedRequest request = LoginMessages.asRequest(api.get(), buffer, index, length);
         config.inFlightBytes().release(chargedBytes);
         bareLogin = new RequestContext(state, request, receivedNs, length, this, FrameLease.NONE);
+        bareLogin.heapBytes(requestMemory.onDecoded());
         requests.add(bareLogin);
         inFlightBytes += length;
         listener.requestReceived(state, request.api(), request.version(), length);
@@ -310,6 +353,60 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         });
     }
 
+    private void awaitBudget() {
+        if (!waitsForBudget) {
+            waitsForBudget = true;
+            context.executor().schedule(this::retryBudget, BUDGET_RETRY_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void retryBudget() {
+        waitsForBudget = false;
+        if (closed) {
+            return;
+        }
+        if (undecoded != null) {
+            retryDecoding();
+        }
+        if (waitingResponseBytes > 0) {
+            writeReady();
+        }
+        continueReading();
+    }
+
+    private void retryDecoding() {
+        if (!requestMemory.tryDecode()) {
+            awaitBudget();
+            return;
+        }
+        UndecodedFrame frame = undecoded;
+        undecoded = null;
+        inRead = true; // an immediate response must not start the next frame within this one
+        try {
+            onFrame(frame.buffer(), frame.index(), frame.length(), frame.chargedBytes());
+        } finally {
+            inRead = false;
+            frame.buffer().release();
+        }
+        flush();
+    }
+
+    @Override
+    public boolean isMemoryScarce() {
+        return requestMemory.isScarce();
+    }
+
+    /** Stops reading, and releases the frames that have not become requests. */
+    private void endReading() {
+        reader.end();
+        if (undecoded != null) {
+            undecoded.buffer().release();
+            config.inFlightBytes().release(undecoded.chargedBytes());
+            undecoded = null;
+        }
+        requestMemory.dropIncoming();
+    }
+
     private void pause(boolean pause) {
         if (pause != paused) {
             paused = pause;
@@ -346,9 +443,16 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     @Override
     public void close(RequestContext request, String reason) {
         if (context.executor().inEventLoop()) {
-            onViolation(reason);
+            onEnded(reason);
         } else {
-            later(() -> onViolation(reason));
+            later(() -> onEnded(reason));
+        }
+    }
+
+    private void onEnded(String reason) {
+        onViolation(reason);
+        if (closed) { // channelInactive has run, and did not release a request that had no outcome yet
+            discardAnswered();
         }
     }
 
@@ -384,17 +488,22 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
         while (context.channel().isWritable() && !looseAnswers.isEmpty()) {
             looseRequests--;
-            write(looseAnswers.remove());
+            write(looseAnswers.remove()); // never waits: only listeners without budgets have such requests
         }
         RequestContext head = requests.peek();
-        while (head != null && head.answered() && context.channel().isWritable()) {
+        while (head != null && head.answered() && context.channel().isWritable() && !responseStillWaits()) {
             if (head.outcome() instanceof RequestContext.Ending ending) {
                 onViolation(ending.reason()); // nothing that comes behind it may be sent
                 return;
             }
             requests.poll();
             inFlightBytes -= head.sizeBytes();
-            write(head);
+            if (!write(head)) {
+                requests.addFirst(head);
+                inFlightBytes += head.sizeBytes();
+                awaitBudget();
+                break;
+            }
             head = requests.peek();
         }
         if (!inRead) {
@@ -412,7 +521,28 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         return requests.isEmpty() && looseRequests == 0;
     }
 
-    private void write(RequestContext request) {
+    /** Whether the next response is known not to fit yet. Asking is cheaper than measuring the response again. */
+    private boolean responseStillWaits() {
+        if (waitingResponseBytes > 0 && !unsent.hasRoom(context, waitingResponseBytes)) {
+            awaitBudget();
+            return true;
+        }
+        return false;
+    }
+
+    private boolean chargeResponse(int bytes) {
+        boolean charged = unsent.tryAdd(context, bytes);
+        waitingResponseBytes = charged ? 0 : bytes;
+        return charged;
+    }
+
+    private void release(RequestContext request) {
+        requestMemory.release(request.sizeBytes(), request.heapBytes());
+        request.releaseGuard();
+    }
+
+    /** Returns false, and leaves the request untouched, if its response has to wait for memory. */
+    private boolean write(RequestContext request) {
         if (arrival.awaits(Arrival.Step.LOGIN) && state.loggedIn()) {
             arrival.await(Arrival.Step.NOTHING, System.nanoTime());
         }
@@ -429,17 +559,28 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             }
         } else if (request.outcome() instanceof ApiMessage response) {
             try {
-                encoder.encodeResponse(context.alloc(), api, request.apiVersion(), request.correlationId(), response);
+                if (!encoder.encodeResponse(
+                        context.alloc(),
+                        api,
+                        request.apiVersion(),
+                        request.correlationId(),
+                        response,
+                        roomForResponse)) {
+                    return false;
+                }
             } catch (RuntimeException | Error e) {
                 log.error(
                         "response cannot be encoded api={} version={} {}", api.name(), request.apiVersion(), state, e);
+                release(request);
                 onViolation("response cannot be encoded");
-                return;
+                return true;
             }
             responseBytes = encoder.sizeBytes();
             FrameWriter.write(context, encoder);
+            unsent.onWritten(context);
             unflushed = true;
         }
+        release(request);
         if (request.muteMs() > 0) {
             mute(request.muteMs());
         }
@@ -451,6 +592,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
                 responseBytes,
                 request.answeredNs() - received,
                 System.nanoTime() - received);
+        return true;
     }
 
     private void flush() {
@@ -476,7 +618,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             listener.protocolViolation(state, reason);
         }
         closing = true;
-        reader.end();
+        endReading();
         flush();
         context.close();
     }
@@ -486,7 +628,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         if (!closing) {
             closing = true;
             pause(true);
-            reader.end();
+            endReading();
             if (idle()) {
                 closeWhenSent();
             }
@@ -503,6 +645,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         long idleNs = nowNs - lastActivityNs;
         long frameNs = config.frameTimeout().toNanos();
         return idleNs > config.idleTimeout().toNanos()
+                || unsent.isCharged()
                 || (insideFrame && idleNs > frameNs)
                 || arrival.isLate(frameNs, nowNs);
     }
@@ -521,6 +664,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             onViolation(arrival.missing() + " within " + config.frameTimeout());
         } else if (stuck) {
             onViolation("incomplete frame without progress for " + config.frameTimeout());
+        } else if (unsent.blocksOthers(config.frameTimeout().toNanos(), nowNs)) {
+            onViolation("response not read within " + config.frameTimeout() + " while other responses wait for memory ("
+                    + unsent.setting() + ")");
         } else if (quiet && idleNs > config.idleTimeout().toNanos()) {
             log.debug("idle connection closed {}", state);
             context.close();
@@ -536,7 +682,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     public void channelInactive(ChannelHandlerContext ignored) {
         closing = true;
         closed = true;
-        reader.end();
+        endReading();
+        unsent.onClosed();
         discardAnswered();
         listener.connectionClosed(state);
         state.markClosed();
@@ -562,12 +709,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private void discardAnswered() {
         for (RequestContext loose = looseAnswers.poll(); loose != null; loose = looseAnswers.poll()) {
             discard(loose);
+            release(loose);
         }
         for (Iterator<RequestContext> all = requests.iterator(); all.hasNext(); ) {
             RequestContext request = all.next();
             if (request.answered()) {
                 all.remove();
                 discard(request);
+                release(request);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.braid.protocol.page;
 
+import io.braid.protocol.HeapMeter;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
@@ -24,11 +25,11 @@ record KafkaList(ApiKeys api, short version) {
     }
 
     ApiMessage read(ByteReader in, ApiMessage empty) {
+        byte[] bytes = in.readBytes();
+        in.charge((long) bytes.length * HeapMeter.ELEMENT_BYTES); // each byte can be an element
         try {
-            empty.read(new ByteBufferAccessor(ByteBuffer.wrap(in.readBytes())), version);
+            empty.read(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), version);
             return empty;
-        } catch (MalformedException e) {
-            throw e;
         } catch (RuntimeException e) { // whatever the message classes of Kafka throw
             throw new MalformedException("no message of " + api + " version " + version, e);
         }

@@ -4,6 +4,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.ShardLooks;
 import io.braid.broker.view.TopicNames;
+import io.braid.protocol.network.SharedBudget;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -37,9 +38,8 @@ public final class SimulatedFetchSession {
                 new ReplicaSelector(brokerId, false),
                 readers,
                 new UnpooledByteBufAllocator(false),
-                new FetchLimits(MAX_BYTES, 1, 0, MAX_BYTES),
+                new FetchLimits(MAX_BYTES, SharedBudget.UNLIMITED, SharedBudget.UNLIMITED, 0, MAX_BYTES),
                 new FetchBudget(MAX_BYTES),
-                new FetchSessions.Slots(1),
                 new AtomicInteger());
     }
 

@@ -1,7 +1,8 @@
 package io.braid.broker.group.api;
 
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** ConsumerGroupDescribe: groups of the consumer protocol (KIP-848). */
 public final class ConsumerGroupDescribeHandler
-        implements AnsweringHandler<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
+        implements ChargingHandler<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -29,13 +30,16 @@ public final class ConsumerGroupDescribeHandler
 
     @Override
     public CompletableFuture<ConsumerGroupDescribeResponseData> answer(
-            Caller caller, short version, ConsumerGroupDescribeRequestData request) {
-        return EachGroup.ask(
+            Caller caller, short version, ConsumerGroupDescribeRequestData request, ResponseMemory memory) {
+        return EachGroup.describe(
                         request.groupIds(),
+                        groupId -> groupId,
                         groupId -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, groupId)
                                 ? groups.describeConsumerGroup(groupId).thenApply(group -> visible(caller, group))
                                 : CompletableFuture.completedFuture(failed(groupId, Errors.GROUP_AUTHORIZATION_FAILED)),
-                        ConsumerGroupDescribeHandler::failed)
+                        ConsumerGroupDescribeHandler::failed,
+                        memory,
+                        version)
                 .thenApply(answers -> {
                     if (request.includeAuthorizedOperations()) {
                         answers.forEach(group -> addOperations(caller, group));

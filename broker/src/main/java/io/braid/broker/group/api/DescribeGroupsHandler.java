@@ -1,7 +1,8 @@
 package io.braid.broker.group.api;
 
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** DescribeGroups: groups of the classic protocol, and such as have committed offsets only. */
 public final class DescribeGroupsHandler
-        implements AnsweringHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
+        implements ChargingHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
     private static final int ERROR_MESSAGE = 6;
 
     private final GroupCoordinator groups;
@@ -28,14 +29,17 @@ public final class DescribeGroupsHandler
 
     @Override
     public CompletableFuture<DescribeGroupsResponseData> answer(
-            Caller caller, short version, DescribeGroupsRequestData request) {
-        return EachGroup.ask(
+            Caller caller, short version, DescribeGroupsRequestData request, ResponseMemory memory) {
+        return EachGroup.describe(
                         request.groups(),
+                        groupId -> groupId,
                         groupId -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, groupId)
                                 ? groups.describe(groupId, version)
                                 : CompletableFuture.completedFuture(
                                         failed(version, groupId, Errors.GROUP_AUTHORIZATION_FAILED)),
-                        (groupId, error) -> failed(version, groupId, error))
+                        (groupId, error) -> failed(version, groupId, error),
+                        memory,
+                        version)
                 .thenApply(answers -> {
                     if (request.includeAuthorizedOperations()) {
                         answers.forEach(group -> addOperations(caller, group));

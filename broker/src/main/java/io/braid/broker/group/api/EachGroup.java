@@ -1,5 +1,7 @@
 package io.braid.broker.group.api;
 
+import io.braid.broker.handler.ChargedRows;
+import io.braid.broker.handler.ResponseMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
 
 /** Answers of several groups, which may be in different partitions, as one. */
 final class EachGroup {
@@ -26,6 +29,22 @@ final class EachGroup {
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** As {@link #ask}, for responses that grow with the groups: see {@link ChargedRows}. */
+    static <Q, R extends Message> CompletableFuture<List<R>> describe(
+            Collection<Q> items,
+            Function<Q, String> groupId,
+            Function<Q, CompletableFuture<R>> ask,
+            BiFunction<Q, Errors, R> failed,
+            ResponseMemory memory,
+            short version) {
+        return ChargedRows.collect(
+                items,
+                groupId,
+                item -> ask.apply(item).exceptionally(thrown -> failed.apply(item, errorOf(thrown))),
+                memory,
+                version);
     }
 
     private static Errors errorOf(Throwable thrown) {

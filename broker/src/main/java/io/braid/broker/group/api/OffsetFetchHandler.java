@@ -2,7 +2,8 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
  * OffsetFetch, of one group or of several (KIP-709). Version 1 has no place for an error of the group and says it for each
  * partition.
  */
-public final class OffsetFetchHandler implements AnsweringHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
+public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final int BATCHED = 8;
     private static final int GROUP_ERROR = 2;
 
@@ -38,15 +39,18 @@ public final class OffsetFetchHandler implements AnsweringHandler<OffsetFetchReq
 
     @Override
     public CompletableFuture<OffsetFetchResponseData> answer(
-            Caller caller, short version, OffsetFetchRequestData request) {
+            Caller caller, short version, OffsetFetchRequestData request, ResponseMemory memory) {
         RequestInfo from = GroupAccess.info(caller, version);
         Predicate<String> topics = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
-        return EachGroup.ask(
+        return EachGroup.describe(
                         asked(version, request),
+                        OffsetFetchRequestGroup::groupId,
                         group -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, group.groupId())
                                 ? groups.fetch(group, from, topics, request.requireStable())
                                 : CompletableFuture.completedFuture(failed(group, Errors.GROUP_AUTHORIZATION_FAILED)),
-                        OffsetFetchHandler::failed)
+                        OffsetFetchHandler::failed,
+                        memory,
+                        (short) Math.max(version, BATCHED))
                 .thenApply(answers -> response(version, request, answers));
     }
 

@@ -1,7 +1,9 @@
 package io.braid.broker.transaction.api;
 
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.ChargedRows;
+import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
 import io.braid.broker.transaction.OpenPartition;
@@ -23,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeTransactions: state and partitions of transactional ids. The partitions are asked of the shards that take part. */
 public final class DescribeTransactionsHandler
-        implements AnsweringHandler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
+        implements ChargingHandler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
     private final TransactionCoordinator transactions;
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -37,15 +39,15 @@ public final class DescribeTransactionsHandler
 
     @Override
     public CompletableFuture<DescribeTransactionsResponseData> answer(
-            Caller caller, short version, DescribeTransactionsRequestData request) {
-        List<CompletableFuture<TransactionState>> states = new ArrayList<>();
-        for (String id : request.transactionalIds()) {
-            states.add(describe(caller, id).exceptionally(thrown -> failed(id, TransactionAccess.errorOf(thrown))));
-        }
-        return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new DescribeTransactionsResponseData()
-                        .setTransactionStates(
-                                states.stream().map(CompletableFuture::join).toList()));
+            Caller caller, short version, DescribeTransactionsRequestData request, ResponseMemory memory) {
+        return ChargedRows.collect(
+                        request.transactionalIds(),
+                        id -> id,
+                        id -> describe(caller, id)
+                                .exceptionally(thrown -> failed(id, TransactionAccess.errorOf(thrown))),
+                        memory,
+                        version)
+                .thenApply(states -> new DescribeTransactionsResponseData().setTransactionStates(states));
     }
 
     private CompletableFuture<TransactionState> describe(Caller caller, String id) {

@@ -1,0 +1,45 @@
+package io.braid.broker;
+
+import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.SslKeys;
+import io.braid.broker.handler.ResponseBudget;
+import io.braid.protocol.network.ClientBudgets;
+import io.braid.protocol.network.SharedBudget;
+
+/**
+ * The budgets that the clients of this node share. They are limited per user if any client listener authenticates.
+ *
+ * @param sessionSlots the number of incremental fetch sessions
+ * @param sessionHeap the heap of their partitions, on leaders and on gateways
+ */
+record ClientMemory(
+        ClientBudgets connections, ResponseBudget responses, SharedBudget sessionSlots, SharedBudget sessionHeap) {
+
+    static ClientMemory of(NodeConfig config, DirectMemory direct) {
+        boolean perUser = config.listeners().clients().stream()
+                .map(listener -> ListenerConfig.of(config.values(), listener))
+                .anyMatch(listener -> listener.hasSasl()
+                        || (listener.hasTls()
+                                && !listener.get(SslKeys.CLIENT_AUTH).equals("none")));
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        SharedBudget frames = perUser // otherwise the cap on bytes in flight is sufficient
+                ? new SharedBudget(NodeKeys.QUEUED_MAX_REQUEST_BYTES.name(), direct.requestBytes(), true)
+                : SharedBudget.UNLIMITED;
+        SharedBudget buffers = percentOf(direct.totalBytes(), config, MemoryKeys.RESPONSE_BUFFER_PERCENT, perUser);
+        return new ClientMemory(
+                new ClientBudgets(
+                        frames, percentOf(heapBytes, config, MemoryKeys.REQUEST_HEAP_PERCENT, perUser), buffers),
+                new ResponseBudget(percentOf(heapBytes, config, MemoryKeys.RESPONSE_HEAP_PERCENT, perUser), buffers),
+                new SharedBudget(
+                        NodeKeys.MAX_FETCH_SESSIONS.name(), config.requests().maxFetchSessions(), perUser),
+                percentOf(heapBytes, config, MemoryKeys.FETCH_SESSION_HEAP_PERCENT, perUser));
+    }
+
+    private static SharedBudget percentOf(long bytes, NodeConfig config, ConfigKey<Integer> percent, boolean perUser) {
+        return new SharedBudget(percent.name(), bytes / 100 * config.values().get(percent), perUser);
+    }
+}

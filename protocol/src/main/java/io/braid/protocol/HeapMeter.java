@@ -1,0 +1,47 @@
+package io.braid.protocol;
+
+import org.apache.kafka.common.message.FetchRequestData;
+
+/** Receives the estimated heap of a request while it is decoded, before that memory is allocated. */
+@FunctionalInterface
+public interface HeapMeter {
+    HeapMeter NONE = bytes -> {};
+
+    /** The estimate for an array element, including its row in the response. */
+    int ELEMENT_BYTES = 48;
+
+    /** The estimate for a topic or partition in Produce and Fetch, whose handlers keep more state for each. */
+    int PARTITION_BYTES = 160;
+
+    /** The estimate for a string or byte array, in addition to its length. */
+    int STRING_BYTES = 80;
+
+    /** The estimate for a partition of a fetch session, in addition to the name of its topic. */
+    int SESSION_PARTITION_BYTES = 256;
+
+    /** Estimates a partition of a fetch session. The name is empty if the client uses topic ids. */
+    static long sessionBytes(String topic) {
+        return SESSION_PARTITION_BYTES + (long) topic.length();
+    }
+
+    /** Estimates a fetch session with all partitions of the request. */
+    static long sessionBytes(FetchRequestData request) {
+        long bytes = 0;
+        for (FetchRequestData.FetchTopic topic : request.topics()) {
+            bytes += topic.partitions().size() * sessionBytes(topic.topic());
+        }
+        return bytes;
+    }
+
+    /** Charges memory that is about to be allocated. Throws {@link ExhaustedException} to stop decoding. */
+    void charge(long bytes);
+
+    /** There is no room for the decoded request. */
+    final class ExhaustedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public ExhaustedException() {
+            super("no heap for the decoded request", null, false, false);
+        }
+    }
+}

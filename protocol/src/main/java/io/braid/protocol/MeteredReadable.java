@@ -1,0 +1,63 @@
+package io.braid.protocol;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Reads the requests of one connection and reports their estimated heap to a meter. Reused from frame to frame; owned by one thread.
+ *
+ * <p>Kafka's generated classes read the length of an array, compare it with {@link #remaining}, and allocate the array at that length. They
+ * call {@link #remaining} for nothing else, so that call is where an array is charged.
+ */
+class MeteredReadable extends FrameReadable implements HeapMeter {
+    private final HeapMeter meter;
+    private int elementBytes;
+    private int lastLength;
+
+    MeteredReadable(HeapMeter meter) {
+        super(ByteBuffer.allocate(0), 0, false);
+        this.meter = meter;
+    }
+
+    /** Starts to read from the frame's position to its limit. */
+    final MeteredReadable start(ByteBuffer frame, int maxPlainBytes, int bytesPerElement) {
+        reset(frame, maxPlainBytes);
+        elementBytes = bytesPerElement;
+        lastLength = 0;
+        return this;
+    }
+
+    @Override
+    public void charge(long bytes) {
+        meter.charge(bytes);
+    }
+
+    @Override
+    public int readInt() {
+        lastLength = super.readInt();
+        return lastLength;
+    }
+
+    @Override
+    public int readUnsignedVarint() {
+        int value = super.readUnsignedVarint();
+        lastLength = value - 1; // compact arrays store their length plus one
+        return value;
+    }
+
+    @Override
+    public int remaining() {
+        int remaining = super.remaining();
+        if (lastLength > 0 && lastLength <= remaining) { // the caller rejects other lengths
+            meter.charge((long) lastLength * elementBytes);
+        }
+        lastLength = 0;
+        return remaining;
+    }
+
+    @Override
+    public byte[] readArray(int length) {
+        checkPlainLength(length);
+        meter.charge(STRING_BYTES + (long) length);
+        return super.readArray(length);
+    }
+}

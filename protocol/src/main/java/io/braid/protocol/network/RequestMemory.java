@@ -1,0 +1,90 @@
+package io.braid.protocol.network;
+
+import io.braid.protocol.HeapMeter;
+
+/**
+ * Charges the requests of one connection to the budgets for frames and for decoded requests, until their responses are written. Owned by
+ * the connection's event loop.
+ */
+final class RequestMemory implements HeapMeter {
+    private static final int FREE_FRAME_BYTES = FrameReader.INITIAL_TRUST_BYTES;
+    private static final int FREE_HEAP_BYTES = 8 << 10;
+
+    private final ConnectionShare frames;
+    private final ConnectionShare heap;
+    private long frameBytes; // of decoded requests
+    private int incomingFrameBytes; // of the frame that is being received or waits to be decoded
+    private long heapBytes; // of decoded requests
+    private long decodingBytes; // of the request that is being decoded, or how far its last attempt came
+
+    RequestMemory(ClientBudgets budgets, ConnectionState connection) {
+        this.frames = new ConnectionShare(budgets.frames(), connection, FREE_FRAME_BYTES);
+        this.heap = new ConnectionShare(budgets.requests(), connection, FREE_HEAP_BYTES);
+    }
+
+    /** Charges the next frame before it is received. A single frame is charged two thirds of the limit at most, so any size fits. */
+    boolean tryReceive(int bytes) {
+        long total = frameBytes == 0 ? Math.min(bytes, frames.maxBytes() / 3 * 2) : frameBytes + bytes;
+        if (!frames.tryGrowTo(total)) {
+            return false;
+        }
+        incomingFrameBytes = bytes;
+        return true;
+    }
+
+    /** Starts to decode the frame. After a failed attempt, returns false until there is room for all that the attempt needed. */
+    boolean tryDecode() {
+        if (!heap.tryGrowTo(heapBytes + decodingBytes)) {
+            return false;
+        }
+        decodingBytes = 0;
+        return true;
+    }
+
+    @Override
+    public void charge(long bytes) {
+        decodingBytes += bytes;
+        if (decodingBytes > Integer.MAX_VALUE || !heap.tryGrowTo(heapBytes + decodingBytes)) {
+            heap.shrinkTo(heapBytes);
+            throw new HeapMeter.ExhaustedException();
+        }
+    }
+
+    /** Whether the request whose decoding failed would not fit even if nobody held anything. */
+    boolean isTooLarge() {
+        return decodingBytes > Math.min(Integer.MAX_VALUE, heap.maxBytes());
+    }
+
+    String whyTooLarge() {
+        return "the decoded request needs more than " + heap.maxBytes() + " bytes of heap ("
+                + heap.budget().setting() + "); send smaller requests";
+    }
+
+    /** Keeps the charge of the frame that was just decoded. Returns its heap bytes, for {@link #release}. */
+    int onDecoded() {
+        int decoded = (int) decodingBytes;
+        decodingBytes = 0;
+        heapBytes += decoded;
+        frameBytes += incomingFrameBytes;
+        incomingFrameBytes = 0;
+        return decoded;
+    }
+
+    /** Releases the charge of a frame that will not become a request. */
+    void dropIncoming() {
+        incomingFrameBytes = 0;
+        decodingBytes = 0;
+        release(0, 0);
+    }
+
+    void release(int requestFrameBytes, int requestHeapBytes) {
+        frameBytes -= requestFrameBytes;
+        heapBytes -= requestHeapBytes;
+        frames.shrinkTo(frameBytes + incomingFrameBytes);
+        heap.shrinkTo(heapBytes);
+    }
+
+    boolean isScarce() {
+        return heap.isScarce() || frames.isScarce();
+    }
+}

@@ -1,0 +1,13 @@
+package io.braid.protocol.network;
+
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Accounts for the memory of one response, see {@link RequestContext#guardResponse}. Implementations are thread-safe. */
+public interface ResponseGuard {
+    /** Returns the response, or an error response in its place. Empty if the API has no field for the error: the connection is closed. */
+    Optional<ApiMessage> admit(ApiMessage response);
+
+    /** Called once, when the response is encoded or dropped, or has been handed to an in-process caller. */
+    void release();
+}

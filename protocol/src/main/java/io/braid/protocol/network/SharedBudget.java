@@ -1,0 +1,125 @@
+package io.braid.protocol.network;
+
+import io.braid.protocol.Principal;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Capacity that the users of a node share, such as bytes of memory or fetch sessions. Thread-safe; never blocks.
+ *
+ * <p>If the budget is limited per user, a user may hold three times what remains free. One user therefore gets three quarters, a second
+ * user three quarters of the rest, and some capacity is always left for the next user.
+ */
+public final class SharedBudget {
+    /** The percentage of the capacity left by other users that one user may hold. */
+    public static final int USER_PERCENT = 75;
+
+    /** The same for all connections that have not authenticated yet, together. */
+    public static final int UNAUTHENTICATED_PERCENT = 10;
+
+    /** Grants everything and counts nothing. */
+    public static final SharedBudget UNLIMITED = new SharedBudget("", Long.MAX_VALUE, false);
+
+    /** The user of all connections that have not authenticated yet. */
+    static final Principal UNAUTHENTICATED = new Principal("Connection", "unauthenticated");
+
+    private static final int MIN_USERS_KEPT = 256;
+
+    private final String setting;
+    private final long capacity;
+    private final boolean perUser;
+
+    // Guarded by this. Users who hold nothing are removed lazily, so that a request allocates no entry.
+    private final Map<Principal, long[]> held = new HashMap<>();
+    private int pruneAtUsers = MIN_USERS_KEPT;
+    private long used;
+    private long rejections;
+
+    /**
+     * @param setting the broker key that sets the capacity, for messages
+     * @param perUser false if all clients are the same anonymous user, who then gets the entire capacity
+     */
+    public SharedBudget(String setting, long capacity, boolean perUser) {
+        this.setting = setting;
+        this.capacity = capacity;
+        this.perUser = perUser;
+    }
+
+    public String setting() {
+        return setting;
+    }
+
+    boolean isUnlimited() {
+        return capacity == Long.MAX_VALUE;
+    }
+
+    /** The most that the user can ever hold. */
+    public long maxOf(Principal user) {
+        return shareOf(user, capacity);
+    }
+
+    private long shareOf(Principal user, long available) {
+        if (!perUser) {
+            return available;
+        }
+        long percent = user.equals(UNAUTHENTICATED) ? UNAUTHENTICATED_PERCENT : USER_PERCENT;
+        return (available * percent + 99) / 100;
+    }
+
+    /** Takes the amount, or takes nothing and returns false. */
+    public boolean tryTake(Principal user, long amount) {
+        if (isUnlimited() || amount == 0) {
+            return true;
+        }
+        synchronized (this) {
+            long[] own = heldBy(user);
+            if (own[0] + amount > shareOf(user, capacity - (used - own[0]))) {
+                rejections++;
+                return false;
+            }
+            own[0] += amount;
+            used += amount;
+            return true;
+        }
+    }
+
+    /** Returns an amount that the user has taken. */
+    public void release(Principal user, long amount) {
+        if (isUnlimited() || amount == 0) {
+            return;
+        }
+        synchronized (this) {
+            heldBy(user)[0] -= amount;
+            used -= amount;
+        }
+    }
+
+    /** Whether the user holds more than half of what the user can get now. */
+    public synchronized boolean isScarceFor(Principal user) {
+        long own = heldBy(user)[0];
+        return own > shareOf(user, capacity - (used - own)) / 2;
+    }
+
+    public synchronized long used() {
+        return used;
+    }
+
+    /** Counts the calls of {@link #tryTake} that failed: it increases while anybody waits for this budget. */
+    synchronized long rejections() {
+        return rejections;
+    }
+
+    private long[] heldBy(Principal user) {
+        Principal key = perUser ? user : Principal.ANONYMOUS;
+        long[] own = held.get(key);
+        if (own == null) {
+            if (held.size() >= pruneAtUsers) {
+                held.values().removeIf(amount -> amount[0] == 0);
+                pruneAtUsers = Math.max(MIN_USERS_KEPT, 2 * held.size());
+            }
+            own = new long[1];
+            held.put(key, own);
+        }
+        return own;
+    }
+}
