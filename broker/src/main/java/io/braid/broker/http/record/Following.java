@@ -2,7 +2,6 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.Answer;
 import io.braid.broker.http.EventStream;
-import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import java.io.ByteArrayOutputStream;
@@ -145,7 +144,7 @@ final class Following {
         Map<Integer, Long> before = Map.copyOf(positions);
         ByteArrayOutputStream piece = take(all);
         try {
-            memory.resize(Math.min(piece.size(), HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
+            memory.resize(piece.size());
         } catch (Refusal e) {
             positions.putAll(before);
             throw e;
@@ -173,7 +172,10 @@ final class Following {
                         record -> {
                             positions.put(partition, record.offset() + 1);
                             if (query.filter().takes(record)) {
-                                event(piece, RecordReading.stored(partition, record, query.maxValue()));
+                                event(
+                                        piece,
+                                        RecordReading.stored(partition, record, query.maxValue())
+                                                .orPlaceholder());
                             }
                             return piece.size() < MAX_PIECE_BYTES;
                         },

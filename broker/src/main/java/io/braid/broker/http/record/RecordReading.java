@@ -173,7 +173,8 @@ final class RecordReading {
                             from,
                             record -> {
                                 if (query.filter().takes(record)) {
-                                    merge.add(stored(fetched.partition(), record, query.maxValue()));
+                                    merge.add(stored(fetched.partition(), record, query.maxValue())
+                                            .orPlaceholder());
                                 }
                                 return merge.waiting(fetched.partition()) < query.limit()
                                         && merge.heldBytes() <= MAX_HELD_BYTES;

@@ -55,6 +55,18 @@ record StoredRecord(
         headers = List.copyOf(headers);
     }
 
+    /**
+     * Returns this record, or a placeholder if its headers could make its JSON too large for a page or an event. Escaping at most doubles a value, but a
+     * control character in a header name becomes six bytes.
+     */
+    StoredRecord orPlaceholder() {
+        long nameChars =
+                headers.stream().mapToLong(header -> header.name().length()).sum();
+        return 2L * heldBytes() + 4 * nameChars > Fetched.MAX_BYTES
+                ? large(partition, offset, timestampMs, sizeBytes)
+                : this;
+    }
+
     /** Whether anything of it is missing. */
     boolean isCut() {
         return key.filter(Bytes::cut).isPresent()
