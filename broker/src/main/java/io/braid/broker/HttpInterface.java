@@ -53,11 +53,11 @@ final class HttpInterface {
                 threads(),
                 names(config),
                 login(config, handlers),
-                memoryBytes());
+                memoryBytes(config));
     }
 
-    private static long memoryBytes() {
-        long share = Runtime.getRuntime().maxMemory() / 100 * 10;
+    private static long memoryBytes(NodeConfig config) {
+        long share = Runtime.getRuntime().maxMemory() / 100 * config.values().get(NodeKeys.HTTP_MEMORY_PERCENT);
         return Math.max(HttpLimits.MIN_MEMORY_BYTES, share);
     }
 

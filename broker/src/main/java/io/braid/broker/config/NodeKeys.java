@@ -88,6 +88,12 @@ public final class NodeKeys {
             "",
             "Names under which browsers reach admin.listener, besides localhost and the hosts of listeners and"
                     + " advertised.listeners. Under others, which may be those of foreign sites, /v1 does not answer.");
+    public static final ConfigKey<Integer> HTTP_MEMORY_PERCENT = key(
+            "http.memory.percent",
+            integer(1, 50),
+            "10",
+            "% of the heap",
+            "Memory for HTTP request bodies and unsent responses, but at least 32 MiB. One authenticated user may use half.");
 
     // ---- log
     public static final ConfigKey<List<String>> LOG_DIRS = key(
@@ -319,7 +325,8 @@ public final class NodeKeys {
                     INTER_BROKER_LISTENER,
                     ADVERTISED_INTER_BROKER_LISTENER,
                     ADMIN_LISTENER,
-                    HTTP_HOST_NAMES)
+                    HTTP_HOST_NAMES,
+                    HTTP_MEMORY_PERCENT)
             .section(
                     "Gateways",
                     "With `listener.name.NAME.gateway=true` (the name in lower case) a listener is a [gateway](routing.md): its clients need to reach"
