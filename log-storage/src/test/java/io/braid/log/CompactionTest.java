@@ -47,6 +47,23 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
+    void batchAboveADecompressionLimitStopsOnlyItsPartitionAndLosesNothing() throws IOException {
+        append(0, record("b", "1"));
+        append(0, record("b", "2"));
+        append(0, Keyed.unreadable(2));
+        append(0, record("b", "3"));
+        append(1, record("c", "1"));
+        append(1, record("c", "2"));
+
+        assertThat(compact().skipped()).singleElement().asString().contains("offset 2", "empty members");
+        append(0, record("b", "4"));
+        assertThat(compact().skipped()).hasSize(1);
+
+        assertThat(records(0)).containsExactly("1:b=2", "2:a=old", "3:b=3", "4:b=4");
+        assertThat(records(1)).containsExactly("1:c=2");
+    }
+
+    @Test
     void asksForTheSettingsOfManyTopicsOnlyWhenOneMayBeCompacted() throws IOException {
         for (int topic = 20; topic < 30; topic++) {
             EntryBatch entries = new EntryBatch();

@@ -83,7 +83,7 @@ public final class Passwords {
                 try {
                     long startNs = System.nanoTime();
                     respond(source, cached(hash).or(() -> verify(user, message, hash, from)), startNs, result);
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | StackOverflowError e) {
                     result.completeExceptionally(e);
                 } finally {
                     dequeue(source);

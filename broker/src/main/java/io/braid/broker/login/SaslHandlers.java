@@ -195,7 +195,7 @@ public final class SaslHandlers implements AutoCloseable {
             checkAfter(e.refreshed(), request, login, token);
         } catch (SaslException | AuthenticationException e) {
             refuse(request, login, e, startNs);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             LOG.error("event=login_failed {} mechanism={}", connection, login.mechanism(), e);
             request.close("a login failed by a fault of the broker");
         }

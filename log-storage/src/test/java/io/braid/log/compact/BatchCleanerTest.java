@@ -3,17 +3,12 @@ package io.braid.log.compact;
 import static io.braid.log.compact.Keyed.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.EndOfTransaction;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
-import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -203,47 +198,13 @@ class BatchCleanerTest {
         ByteBuffer tombstone = Keyed.batch(Compression.NONE, 10, 0, record(100, "a", null));
         newer("a", 10);
         ByteBuffer marked = clean(tombstone, false).orElseThrow();
-        ByteBuffer unreadable = unreadable(0);
+        ByteBuffer unreadable = Keyed.unreadable(0);
         BatchCleaner later = cleaner(Long.MAX_VALUE, NOW + DELETE_RETENTION);
 
         assertThat(later.clean(unreadable, false)).containsSame(unreadable);
         assertThat(later.clean(marked, false)).containsSame(marked);
         assertThat(later.skipped())
                 .hasValueSatisfying(reason -> assertThat(reason).startsWith("offset 0:"));
-    }
-
-    @Test
-    void passEndsBeforeADirtyBatchAboveALimit() throws IOException {
-        List<ByteBuffer> batches = List.of(
-                Keyed.batch(Compression.NONE, 0, 0, record(1, "a", "1")),
-                unreadable(1),
-                Keyed.batch(Compression.NONE, 2, 0, record(1, "a", "2")));
-        BatchSource source = (from, end, visitor) -> {
-            int next = 0;
-            while (next < batches.size() && visitor.visit(batches.get(next))) {
-                next++;
-            }
-        };
-        LatestRecordSelector pass = new LatestRecordSelector(
-                latest, source, offset -> false, AbortedRanges.NONE, true, BufferSupplier.NO_CACHING);
-
-        assertThat(pass.map(0, 3)).isEqualTo(1);
-        assertThat(pass.isBlocked()).isTrue();
-        assertThat(pass.isPartial()).isFalse();
-    }
-
-    /** Builds a batch with a record of key "a", after more empty gzip members than the broker reads. */
-    private static ByteBuffer unreadable(long offset) throws IOException {
-        ByteBuffer sound = Keyed.batch(Compression.gzip().build(), offset, 0, record(1, "a", "old"));
-        ByteArrayOutputStream member = new ByteArrayOutputStream();
-        new GZIPOutputStream(member).close();
-        ByteBuffer batch = ByteBuffer.allocate(16 << 10).put(sound.slice(0, BatchHeader.SIZE));
-        for (int i = 0; i < 2 * Decompression.MAX_EMPTY_GZIP_MEMBERS; i++) {
-            batch.put(member.toByteArray());
-        }
-        batch.put(sound.position(BatchHeader.SIZE)).flip();
-        BatchHeader.setCompression(batch, 0, CompressionType.GZIP.id, batch.limit());
-        return batch;
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {

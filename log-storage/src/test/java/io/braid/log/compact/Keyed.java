@@ -1,11 +1,17 @@
 package io.braid.log.compact;
 
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -53,6 +59,20 @@ public final class Keyed {
                         false,
                         records)
                 .buffer();
+    }
+
+    /** Builds a batch with a record of key "a", after more empty gzip members than the broker reads. */
+    public static ByteBuffer unreadable(long offset) throws IOException {
+        ByteBuffer sound = batch(Compression.gzip().build(), offset, 0, record(1, "a", "old"));
+        ByteArrayOutputStream member = new ByteArrayOutputStream();
+        new GZIPOutputStream(member).close();
+        ByteBuffer batch = ByteBuffer.allocate(16 << 10).put(sound.slice(0, BatchHeader.SIZE));
+        for (int i = 0; i < 2 * Decompression.MAX_EMPTY_GZIP_MEMBERS; i++) {
+            batch.put(member.toByteArray());
+        }
+        batch.put(sound.position(BatchHeader.SIZE)).flip();
+        BatchHeader.setCompression(batch, 0, CompressionType.GZIP.id, batch.limit());
+        return batch;
     }
 
     public static RecordBatch read(ByteBuffer batch) {

@@ -140,7 +140,8 @@ public final class RecordRoutes {
                     throw Refusal.of(
                             Errors.MESSAGE_TOO_LARGE,
                             "the record is in a batch with more than " + Fetched.MAX_BYTES
-                                    + " bytes: read it with a Kafka client");
+                                    + " bytes, or with a record of more than " + RecordScan.MAX_HEADERS
+                                    + " headers: read it with a Kafka client");
                 });
         return found.stream().findFirst();
     }

@@ -1,6 +1,5 @@
 package io.braid.broker.transaction.api;
 
-import com.google.re2j.PatternSyntaxException;
 import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
@@ -34,7 +33,7 @@ final class TransactionsPageHandler implements AnsweringHandler<ListPageRequest,
         TransactionFilter filter;
         try {
             filter = TransactionFilter.of((ListTransactionsRequestData) request.question(), clockMs.getAsLong());
-        } catch (PatternSyntaxException e) {
+        } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
         }
         // Hidden ids are excluded before the page is cut, because its last id becomes the cursor.

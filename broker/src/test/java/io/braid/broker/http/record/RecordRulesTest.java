@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -134,6 +137,24 @@ class RecordRulesTest {
                 (offset, timestampMs, size) -> shown.add(offset + " at " + timestampMs));
         assertThat(shown).containsExactly("5 at 9");
         assertThat(next).isEqualTo(6);
+    }
+
+    @Test
+    void recordWithTooManyHeadersIsNamedAndNotRead() {
+        Header[] headers = new Header[RecordScan.MAX_HEADERS + 1];
+        Arrays.fill(headers, new RecordHeader("", null));
+        MemoryRecords log =
+                MemoryRecords.withRecords(5, Compression.NONE, new SimpleRecord(9, null, new byte[1], headers));
+        List<String> shown = new ArrayList<>();
+
+        RecordScan.forEach(
+                log.buffer(),
+                List.of(),
+                0,
+                record -> shown.add("read"),
+                (offset, timestampMs, size) -> shown.add("large"));
+
+        assertThat(shown).containsExactly("large");
     }
 
     private static MemoryRecords transactional(long offset, long producer, String value) {
