@@ -58,6 +58,7 @@ public final class RemoteSigningKeys implements SigningKeys {
         get.setRetries(0);
         get.setResponseBodySizeLimit(MAX_RESPONSE_CHARS);
         thread.setRemoveOnCancelPolicy(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         fetchAfter(0);
     }
 
@@ -124,6 +125,6 @@ public final class RemoteSigningKeys implements SigningKeys {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.shutdown();
     }
 }
