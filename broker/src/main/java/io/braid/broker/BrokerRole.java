@@ -19,6 +19,7 @@ import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.http.api.HttpApi;
+import io.braid.broker.login.DecoyCredentials;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.metrics.TrafficHistory;
@@ -300,6 +301,7 @@ final class BrokerRole implements AutoCloseable {
         follower.begin(session.image());
         replication.open();
         makeFirstUsers();
+        storeDecoySecret();
         listen(); // before others can name this broker as a leader: a client that comes at once waits for a moment, and
         // is not refused
         await(session.unfence(), "take leadership");
@@ -438,6 +440,20 @@ final class BrokerRole implements AutoCloseable {
                         }
                     }),
                     "make the users of " + SaslKeys.INITIAL_USERS);
+        }
+    }
+
+    /** A cluster whose users were created by an older release has no secret yet. */
+    private void storeDecoySecret() throws IOException, InterruptedException {
+        Optional<Command> command = DecoyCredentials.missing(metadata.image());
+        if (command.isPresent()) {
+            await(
+                    metadata.submit(command.get()).thenAccept(result -> {
+                        if (!result.ok()) { // the next start or the next change of a user stores it
+                            LOG.warn("event=decoy_secret_not_stored reason=\"{}\"", result.message());
+                        }
+                    }),
+                    "store the secret for unknown users");
         }
     }
 
