@@ -96,7 +96,19 @@ public class FrameReadable implements Readable {
 
     @Override
     public String readString(int length) {
-        return new String(readArray(length), StandardCharsets.UTF_8);
+        return string(readArray(length));
+    }
+
+    /**
+     * Decodes a string of a request. Each invalid byte becomes a replacement character of three bytes, so a string can outgrow the protocol's
+     * limit. Such a string is rejected, because no response or stored record could contain it.
+     */
+    static String string(byte[] bytes) {
+        String string = new String(bytes, StandardCharsets.UTF_8);
+        if (bytes.length > Short.MAX_VALUE / 3 && string.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
+            throw new IllegalArgumentException("a string of " + bytes.length + " bytes is not valid UTF-8");
+        }
+        return string;
     }
 
     @Override

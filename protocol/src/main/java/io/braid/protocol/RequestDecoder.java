@@ -2,7 +2,6 @@ package io.braid.protocol;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -67,6 +66,7 @@ public final class RequestDecoder {
             if (api.requestHeaderVersion(version) >= 2) {
                 skipTaggedFields(frame);
             }
+            DuplicateKeys.checkRequest(api, version, frame);
             if (key == ApiKeys.PRODUCE.id && version < LegacyProduce.FIRST_DECODABLE_VERSION) {
                 return LegacyProduce.refuse(api, version, correlationId, clientId, frame, maxPlainBytes, meter);
             }
@@ -112,9 +112,10 @@ public final class RequestDecoder {
         if (same) {
             frame.position(position + size);
         } else {
-            clientIdBytes = new byte[size];
-            frame.get(clientIdBytes);
-            clientId = new String(clientIdBytes, StandardCharsets.UTF_8);
+            byte[] bytes = new byte[size];
+            frame.get(bytes);
+            clientId = FrameReadable.string(bytes);
+            clientIdBytes = bytes;
         }
     }
 

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.DuplicateKeys;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ final class SubscribedTopics {
         try {
             for (ClassicMember member : members) {
                 byte[] metadata = member.metadata(protocol).orElse(ClassicMember.NOTHING);
-                names.addAll(ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(metadata))
+                names.addAll(ConsumerProtocol.deserializeSubscription(DuplicateKeys.checkedSubscription(metadata))
                         .topics());
             }
         } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.image.ClusterImage;
+import io.braid.protocol.DuplicateKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ public final class ClassicBytes {
     static Optional<Subscription> subscription(byte[] bytes, ClusterImage image) {
         try {
             ConsumerProtocolSubscription s =
-                    ConsumerProtocol.deserializeConsumerProtocolSubscription(ByteBuffer.wrap(bytes));
+                    ConsumerProtocol.deserializeConsumerProtocolSubscription(DuplicateKeys.checkedSubscription(bytes));
             Map<Uuid, PartitionRanges> owned = new HashMap<>();
             s.ownedPartitions().forEach(topic -> add(owned, topic.topic(), topic.partitions(), image));
             String rack = s.rackId() == null ? "" : s.rackId();
@@ -50,7 +51,7 @@ public final class ClassicBytes {
             return PartitionSet.EMPTY;
         }
         try {
-            ConsumerProtocol.deserializeConsumerProtocolAssignment(ByteBuffer.wrap(bytes))
+            ConsumerProtocol.deserializeConsumerProtocolAssignment(DuplicateKeys.checkedAssignment(bytes))
                     .assignedPartitions()
                     .forEach(topic -> add(assigned, topic.topic(), topic.partitions(), image));
         } catch (RuntimeException e) {
