@@ -1,0 +1,97 @@
+package io.braid.broker.fuzz;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.braid.broker.BraidNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Sends generated HTTP requests, each on a new connection, and checks their status. Owned by the fuzzing thread. */
+final class HttpCases {
+    private static final String RECORDS = "/v1/topics/{topic}/records";
+    private static final Duration SHORT_WAIT = Duration.ofMillis(100);
+
+    private record Operation(String method, String route) {}
+
+    private final FuzzedNode node;
+    private final Resources resources;
+    private final Findings findings;
+    private final Coverage coverage;
+    private final JsonNode description;
+    private final List<Operation> operations = new ArrayList<>();
+
+    HttpCases(FuzzedNode node, Resources resources, Findings findings, Coverage coverage) throws IOException {
+        this.node = node;
+        this.resources = resources;
+        this.findings = findings;
+        this.coverage = coverage;
+        try (InputStream in = BraidNode.class.getResourceAsStream("/http/openapi.json")) {
+            description = new ObjectMapper().readTree(in);
+        }
+        description.get("paths").fieldNames().forEachRemaining(route -> {
+            for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
+                if (description.get("paths").get(route).has(method.toLowerCase(Locale.ROOT))) {
+                    // The routes for records have most of the parameters.
+                    operations.addAll(
+                            Collections.nCopies(route.startsWith(RECORDS) ? 6 : 1, new Operation(method, route)));
+                }
+            }
+        });
+        Stream.of("/", "/metrics", "/healthz", "/readyz").forEach(route -> operations.add(new Operation("GET", route)));
+    }
+
+    void run(Choices choices) throws IOException {
+        Operation operation = choices.pick(operations);
+        byte[] valid = new HttpRequests(description, choices, resources).next(operation.method(), operation.route());
+        boolean mutated = choices.oneIn(12);
+        byte[] request = mutated ? Mutations.mutate(choices, valid) : valid;
+        String name = operation.method() + " " + operation.route();
+        findings.onInput(() -> new String(request, ISO_8859_1));
+        String status = "";
+        try (Socket socket = FuzzedNode.connect(node.httpPort())) {
+            try {
+                // A mutated request may be incomplete, in which case the node waits for the rest.
+                status = exchange(socket, request, mutated ? SHORT_WAIT : FuzzedNode.TIMEOUT);
+            } catch (SocketTimeoutException e) {
+                if (!mutated) {
+                    findings.add(name + " got no response", "");
+                }
+            } catch (IOException expected) {
+                // The node may close the connection before it has read an oversized request.
+            }
+        }
+        if (status.startsWith("500")) {
+            findings.add(name + " returned status 500", status);
+        }
+        coverage.add(name, status.startsWith("2"));
+    }
+
+    /** Returns the start of the response, from the status code on. */
+    private static String exchange(Socket socket, byte[] request, Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
+        socket.getOutputStream().write(request);
+        InputStream in = socket.getInputStream();
+        in.skipNBytes("HTTP/1.1 ".length());
+        String response = new String(in.readNBytes(3), ISO_8859_1)
+                + new String(in.readNBytes(Math.min(1000, in.available())), ISO_8859_1);
+        if (response.contains("text/event-stream")) {
+            socket.setSoTimeout((int) SHORT_WAIT.toMillis());
+            try {
+                in.readNBytes(10_000);
+            } catch (SocketTimeoutException expected) {
+                // The stream has delivered its first events.
+            }
+        }
+        return response;
+    }
+}
