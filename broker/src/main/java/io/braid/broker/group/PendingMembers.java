@@ -17,6 +17,9 @@ public final class PendingMembers {
 
     private long bytes;
 
+    /** No session ends before this time; a removal does not advance it. */
+    private long nextMs = Group.NEVER;
+
     PendingMembers() {}
 
     /** Returns the estimated heap of one id. */
@@ -37,6 +40,7 @@ public final class PendingMembers {
     }
 
     void add(String memberId, long endMs) {
+        nextMs = Math.min(nextMs, endMs);
         if (ends.put(memberId, endMs) == null) {
             bytes += bytesOf(memberId);
         }
@@ -58,9 +62,12 @@ public final class PendingMembers {
     /** Forgets those whose session has ended; whether there were any. */
     boolean expire(long nowMs) {
         List<String> expired = new ArrayList<>();
+        nextMs = Group.NEVER;
         ends.forEach((memberId, endMs) -> {
             if (endMs <= nowMs) {
                 expired.add(memberId);
+            } else {
+                nextMs = Math.min(nextMs, endMs);
             }
         });
         expired.forEach(this::remove);
@@ -68,10 +75,6 @@ public final class PendingMembers {
     }
 
     long nextDeadlineMs() {
-        long next = Group.NEVER;
-        for (long end : ends.values()) {
-            next = Math.min(next, end);
-        }
-        return next;
+        return ends.isEmpty() ? Group.NEVER : nextMs;
     }
 }

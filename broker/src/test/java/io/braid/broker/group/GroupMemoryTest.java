@@ -179,6 +179,22 @@ class GroupMemoryTest {
     }
 
     @Test
+    void resolutionSkipsPatternsOnceTheMatchesExceedTheCeiling() {
+        IntStream.range(0, 400).forEach(i -> driver.createTopic("p" + i, 1));
+        driver.memories = () -> new CoordinatorMemory(50_000, 50_000, false);
+        driver.restart();
+        heartbeat(Requests.join("m").setSubscribedTopicRegex("p.*"));
+        int epoch = heartbeat(Requests.join("n").setSubscribedTopicRegex("t")).memberEpoch();
+
+        assertThat(heartbeat(Requests.beat("n", epoch)).errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
+
+        heartbeat(Requests.beat("m", -1));
+        driver.createTopic("changes-the-metadata", 1);
+        heartbeat(Requests.beat("n", epoch));
+        assertThat(heartbeat(Requests.beat("n", epoch)).errorCode()).isZero();
+    }
+
+    @Test
     void anAssignmentThatDoesNotFitIsPostponed() {
         IntStream.range(0, 100).forEach(i -> driver.createTopic("p" + i, 100));
         for (int i = 0; i < 60; i++) {

@@ -83,7 +83,8 @@ final class GroupTurn {
         ServerAssignedGroup.Pending pending = group.pending();
         if (!pending.resolving && RegexResolution.isNeeded(group, turn.image())) {
             pending.resolving = true;
-            turn.compute(RegexResolution.of(group, turn.image()));
+            turn.compute(RegexResolution.of(
+                    group, turn.image(), turn.memory().ceilingBytes() / GroupFootprint.ASSIGNED_TOPIC_BYTES));
         }
     }
 
@@ -126,7 +127,9 @@ final class GroupTurn {
     /** Returns whether the matches fit in memory. If not, the expression keeps its previous topics until the metadata changes. */
     private boolean admitsMatches(String regex, RegexResolution.Topics matches) {
         List<String> before = group.regexTopics(regex);
-        long moreBytes = GroupFootprint.growthOfPattern(regex, before, matches.all());
+        long moreBytes = matches.truncated()
+                ? turn.memory().ceilingBytes() + 1
+                : GroupFootprint.growthOfPattern(regex, before, matches.all());
         if (admits(moreBytes, before != null && !before.isEmpty())) {
             group.pending().tooLarge.remove(regex);
             return true;

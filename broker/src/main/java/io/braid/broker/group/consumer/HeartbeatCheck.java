@@ -6,12 +6,12 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** What is wrong with a ConsumerGroupHeartbeat whatever the state of its group (KIP-848, "request validation"). */
-final class HeartbeatCheck {
+public final class HeartbeatCheck {
     /** In version 0 the broker may be asked to make the member id (KIP-1082). */
     private static final short CLIENT_MAKES_MEMBER_ID = 1;
 
     /** Most that a member may say about itself, in characters: it is one record of the log. */
-    static final int MAX_SUBSCRIPTION_LENGTH = 8 << 20;
+    public static final int MAX_SUBSCRIPTION_LENGTH = 8 << 20;
 
     private HeartbeatCheck() {}
 

@@ -26,6 +26,7 @@ final class RegexResolution implements Computation<GroupRequest> {
     private final ClusterImage before;
     private final boolean complete;
     private final List<Expression> expressions;
+    private final long maxTopics;
 
     /**
      * An expression, and what is known of it.
@@ -45,15 +46,18 @@ final class RegexResolution implements Computation<GroupRequest> {
      *
      * @param all to the group: what anybody in it may know of
      * @param ofReaders to each principal
+     * @param truncated whether the expression was skipped because earlier ones matched too many topics
      */
-    record Topics(List<String> all, Map<String, List<String>> ofReaders) {}
+    record Topics(List<String> all, Map<String, List<String>> ofReaders, boolean truncated) {}
 
     private RegexResolution(
             ServerAssignedGroup group,
             ClusterImage image,
             ClusterImage before,
             boolean complete,
-            List<Expression> expressions) {
+            List<Expression> expressions,
+            long maxTopics) {
+        this.maxTopics = maxTopics;
         this.group = group;
         this.groupId = group.groupId();
         this.image = image;
@@ -74,7 +78,8 @@ final class RegexResolution implements Computation<GroupRequest> {
                 || group.subscriptions().regexes().stream().anyMatch(regex -> group.regexTopics(regex) == null);
     }
 
-    static RegexResolution of(ServerAssignedGroup group, ClusterImage image) {
+    /** @param maxTopics the matches of all expressions together after which further expressions are skipped */
+    static RegexResolution of(ServerAssignedGroup group, ClusterImage image, long maxTopics) {
         Map<String, Map<String, Predicate<String>>> readers = group.readers().take();
         List<Expression> expressions = new ArrayList<>();
         for (String regex : group.subscriptions().regexes()) {
@@ -84,15 +89,19 @@ final class RegexResolution implements Computation<GroupRequest> {
                     readers.getOrDefault(regex, Map.of()),
                     group.pending().topicsOfReaders.getOrDefault(regex, Map.of())));
         }
-        return new RegexResolution(group, image, group.pending().resolvedOn, group.allReadersHeard(), expressions);
+        return new RegexResolution(
+                group, image, group.pending().resolvedOn, group.allReadersHeard(), expressions, maxTopics);
     }
 
     /** By expression. */
     Map<String, Topics> resolve() {
         Map<String, Topics> resolved = new TreeMap<>();
         ImageChanges changes = before == null || rightsChanged() ? null : image.changesSince(before);
+        long matched = 0;
         for (Expression expression : expressions) {
-            resolved.put(expression.regex(), resolve(expression, changes));
+            Topics topics = matched > maxTopics ? new Topics(List.of(), Map.of(), true) : resolve(expression, changes);
+            matched += topics.all().size();
+            resolved.put(expression.regex(), topics);
         }
         return resolved;
     }
@@ -125,7 +134,7 @@ final class RegexResolution implements Computation<GroupRequest> {
             // Some member was not heard since this broker has the group: what it may have been given stays.
             parts.add(existing(expression));
         }
-        return new Topics(union(parts), ofReaders);
+        return new Topics(union(parts), ofReaders, false);
     }
 
     private Topics keepTopics(Expression expression) {
@@ -135,7 +144,7 @@ final class RegexResolution implements Computation<GroupRequest> {
                 .readers()
                 .forEach((principal, describes) -> ofReaders.put(
                         principal, topics.stream().filter(describes).toList()));
-        return new Topics(topics, ofReaders);
+        return new Topics(topics, ofReaders, false);
     }
 
     /** Returns the topics from the previous resolution that still exist. */
