@@ -58,7 +58,12 @@ final class ClientConnections {
                         limit.host());
             }
         }
+        int total = newest.get(NodeKeys.MAX_CONNECTIONS);
+        int perUser = newest.get(NodeKeys.MAX_CONNECTIONS_PER_USER);
         quota.limit(new ConnectionQuota.Limits(
-                newest.get(NodeKeys.MAX_CONNECTIONS), newest.get(NodeKeys.MAX_CONNECTIONS_PER_IP), ofAddress));
+                total,
+                newest.get(NodeKeys.MAX_CONNECTIONS_PER_IP),
+                ofAddress,
+                perUser > 0 ? perUser : (int) Math.max(1, (long) total * ConnectionQuota.DEFAULT_USER_PERCENT / 100)));
     }
 }

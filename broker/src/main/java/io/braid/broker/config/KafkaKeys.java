@@ -128,7 +128,7 @@ final class KafkaKeys {
                             list("kafka.metrics.reporters", ""),
                             count("telemetry.max.bytes", "1048576")),
                     because(
-                            "What is allowed in a second can be saved up; there are no windows.",
+                            "Quotas are token buckets with a fixed burst: 11 s for mutations and 1 s for the others.",
                             count("quota.window.num", "11"),
                             count("quota.window.size.seconds", "1"),
                             count("controller.quota.window.num", "11"),

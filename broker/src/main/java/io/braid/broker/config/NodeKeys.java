@@ -214,6 +214,14 @@ public final class NodeKeys {
                     "Addresses and hosts that may have another number of connections than max.connections.per.ip. The names"
                             + " of hosts are looked up when the key is set.")
             .atRunTime();
+    public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_USER = key(
+                    "max.connections.per.user",
+                    integer(0, Integer.MAX_VALUE),
+                    "0",
+                    "connections",
+                    "Client connections of one authenticated user; the node closes further ones after authentication. 0 means"
+                            + " 90 % of max.connections. ANONYMOUS has no such limit.")
+            .atRunTime();
     public static final ConfigKey<Long> CONNECTIONS_MAX_IDLE_MS = key(
             "connections.max.idle.ms",
             whole(-1, Long.MAX_VALUE),
@@ -390,6 +398,7 @@ public final class NodeKeys {
                     MAX_CONNECTIONS,
                     MAX_CONNECTIONS_PER_IP,
                     MAX_CONNECTIONS_PER_IP_OVERRIDES,
+                    MAX_CONNECTIONS_PER_USER,
                     CONNECTIONS_MAX_IDLE_MS,
                     SOCKET_REQUEST_MAX_BYTES,
                     SOCKET_SEND_BUFFER_BYTES,

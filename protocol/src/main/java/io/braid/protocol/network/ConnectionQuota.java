@@ -1,5 +1,6 @@
 package io.braid.protocol.network;
 
+import io.braid.protocol.Principal;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,22 +8,30 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * How many connections may be open, in total and from one address; servers may share one. Its limits may change at any time:
+ * How many connections may be open, in total, from one address and of one user; servers may share one. Its limits may change at any time:
  * connections that are open stay. Thread-safe.
  */
 public final class ConnectionQuota {
+    /** Share of all connections that one user may have, unless the operator sets a number. */
+    public static final int DEFAULT_USER_PERCENT = 90;
 
     /**
      * How many connections there may be.
      *
      * @param perAddress from an address that is not in {@code ofAddress}
      * @param ofAddress from addresses with a number of their own
+     * @param perUser of one authenticated user
      */
-    public record Limits(int total, int perAddress, Map<InetAddress, Integer> ofAddress) {
+    public record Limits(int total, int perAddress, Map<InetAddress, Integer> ofAddress, int perUser) {
         public static final Limits NONE = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of());
 
         public Limits {
             ofAddress = Map.copyOf(ofAddress);
+        }
+
+        /** Creates limits under which one user may have all connections. */
+        public Limits(int total, int perAddress, Map<InetAddress, Integer> ofAddress) {
+            this(total, perAddress, ofAddress, Integer.MAX_VALUE);
         }
 
         private int of(InetAddress address) {
@@ -33,6 +42,7 @@ public final class ConnectionQuota {
     private Limits limits;
     private volatile Predicate<InetAddress> admission = address -> true;
     private final Map<InetAddress, ClientAddress> open = new HashMap<>();
+    private final Map<Principal, Integer> ofUser = new HashMap<>();
     private int total;
 
     public ConnectionQuota(Limits limits) {
@@ -69,6 +79,26 @@ public final class ConnectionQuota {
         from.connections++;
         total++;
         return Optional.of(from);
+    }
+
+    /** Counts an authenticated connection until it closes, and returns false if its user has too many. ANONYMOUS has no limit. */
+    boolean enterUser(ConnectionState connection) {
+        Principal user = connection.principal();
+        if (user.equals(Principal.ANONYMOUS)) {
+            return true;
+        }
+        synchronized (this) {
+            if (ofUser.getOrDefault(user, 0) >= limits.perUser()) {
+                return false;
+            }
+            ofUser.merge(user, 1, Integer::sum);
+        }
+        connection.onClose(() -> leaveUser(user));
+        return true;
+    }
+
+    private synchronized void leaveUser(Principal user) {
+        ofUser.computeIfPresent(user, (same, count) -> count == 1 ? null : count - 1);
     }
 
     synchronized void leave(InetAddress address) {

@@ -146,11 +146,26 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
                 state.identify(config.security()
                         .names()
                         .of(context.pipeline().get(SslHandler.class).engine().getSession()));
+                if (state.loggedIn()) {
+                    admitUser();
+                }
             } catch (SSLException e) {
                 onViolation(e.getMessage());
             }
         }
         context.fireUserEventTriggered(event);
+    }
+
+    /** Counts the connection for its authenticated user, or closes it and returns false. */
+    private boolean admitUser() {
+        if (config.connections().enterUser(state)) {
+            return true;
+        }
+        listener.connectionRefused(config.listener());
+        onViolation(state.principal() + " already has "
+                + config.connections().limits().perUser()
+                + " connections; close some or raise max.connections.per.user");
+        return false;
     }
 
     @Override
@@ -545,6 +560,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private boolean write(RequestContext request) {
         if (arrival.awaits(Arrival.Step.LOGIN) && state.loggedIn()) {
             arrival.await(Arrival.Step.NOTHING, System.nanoTime());
+            if (!admitUser()) {
+                release(request);
+                return true;
+            }
         }
         Api api = catalog.api(request.apiKey()).orElseThrow();
         long responseBytes = 0;
