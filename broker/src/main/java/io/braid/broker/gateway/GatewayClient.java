@@ -31,6 +31,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
     private final PeerLinks links;
     private final Lane<Asked> lane;
     private final GatewayFetches fetches;
+    private final QuotaBackpressure backpressure;
     private final ReturnedBatches returned = new ReturnedBatches();
     /** Other brokers that know the client. */
     private final Set<Integer> known = new HashSet<>();
@@ -44,6 +45,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         this.connection = connection;
         this.links = links;
         this.lane = new Lane<>(this, gateway.settings().holdMs());
+        this.backpressure = new QuotaBackpressure(connection);
         this.fetches = new GatewayFetches(this, gateway.settings().sessionHeap(), connection.principal());
         connection.onClose(() -> {
             lane.onClosed();
@@ -206,7 +208,13 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
             return;
         }
         Asked asked = passage.request();
+        if (part instanceof ProduceRequestData) {
+            backpressure.onSent(asked.context);
+        }
         ask(broker, asked.context, part, () -> lane.mayLeave(passage), served -> {
+            if (part instanceof ProduceRequestData) {
+                backpressure.onServed(served.muteMs());
+            }
             if (served.muteMs() > asked.context.muteMs()) {
                 asked.context.muteAfterAnswer(served.muteMs());
             }
