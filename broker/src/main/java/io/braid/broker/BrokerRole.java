@@ -42,7 +42,6 @@ import io.braid.log.config.LogConfig;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolServer;
-import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.quorum.BrokerSession;
@@ -478,13 +477,14 @@ final class BrokerRole implements AutoCloseable {
                             Math.max(defaults.maxInFlightBytes(), network.maxRequestBytes()),
                             (int) Math.min(Integer.MAX_VALUE, network.maxConnectionResponseBytes()),
                             inFlight)
-                    .withSecurity(security.clients().get(i));
+                    .withSecurity(security.clients().get(i))
+                    .withBudgets(handlers.clients().connections());
             Optional<Gateway> passes = gateway.filter(any -> gateways.contains(listener.name()));
             ProtocolServer bound = port.handOver(() -> ProtocolServer.bind(
                     server,
                     passes.map(Gateway::catalog).orElse(table.catalog()),
                     group,
-                    passes.<RequestHandler>map(any -> any).orElse(gate),
+                    passes.map(handlers.responses()::before).orElse(gate),
                     metrics.requests()));
             servers.add(bound);
             if (server.security().tls().isPresent()) {
@@ -505,7 +505,8 @@ final class BrokerRole implements AutoCloseable {
                 security.cluster().options().withMemory(new LargeFrames(memory.fetchBytes())),
                 new Gateway.Settings(
                         config.values().get(GatewayKeys.HOLD_MS),
-                        config.values().get(GatewayKeys.HOLD_MAX_BYTES)));
+                        config.values().get(GatewayKeys.HOLD_MAX_BYTES),
+                        handlers.clients().sessionHeap()));
         metrics.gauges().bind(NodeGauges.Depth.PURGATORY, "gateway", made::heldRequests);
         metrics.gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, made::heldBytes);
         return made;

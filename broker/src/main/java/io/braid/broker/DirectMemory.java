@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the node shares out the memory of its buffers. All of it together leaves a fifth to the pool, which holds more than it has
- * given away, and to what is small and not counted. Immutable.
+ * How the node shares out the memory of its buffers. These shares together leave a fifth, which is the default for unsent
+ * responses ({@link ClientMemory}). Immutable.
  *
  * @param totalBytes what the JVM allows
  * @param requestBytes cap on requests of clients

@@ -154,7 +154,8 @@ final class NodeHandlers implements AutoCloseable {
                 authorizer,
                 checkers,
                 System::currentTimeMillis,
-                metrics.traffic());
+                metrics.traffic(),
+                clients.responses());
         ProducerIds producerIds = new ProducerIds(config.node().nodeId(), metadata);
         PoolPolicy pools = new PoolPolicy(config.quorum().shardsPerPool(), PoolPolicy.DEFAULT.minBrokers());
         ToIntFunction<TopicImage> minInSyncReplicas =

@@ -37,11 +37,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
      * @param maxHeldBytes of all requests that are held
      * @param sessionHeap the heap of fetch sessions, which the gateway shares with the sessions of this broker
      */
-    public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {
-        public Settings(long holdMs, long maxHeldBytes) {
-            this(holdMs, maxHeldBytes, SharedBudget.UNLIMITED);
-        }
-    }
+    public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {}
 
     private final int brokerId;
     private final MetadataSource metadata;

@@ -157,6 +157,10 @@ final class PartitionProduce {
         return badRecords;
     }
 
+    void keepFirstBadRecord() {
+        badRecords = List.of(badRecords.get(0));
+    }
+
     Errors error() {
         return append == null ? error : append.error();
     }

@@ -2,6 +2,8 @@ package io.braid.broker.produce;
 
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.PartitionLeaderHints;
+import io.braid.broker.handler.ResponseBudget;
+import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.security.Authorizer;
 import io.braid.broker.security.Caller;
@@ -53,6 +55,9 @@ public final class ProduceHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_HINTS = 10;
     private static final short ACKS_ALL = -1;
 
+    /** The estimated heap of a rejected record in the response, with its message. */
+    private static final long BAD_RECORD_BYTES = 256;
+
     private final Shards shards;
     private final Supplier<ClusterImage> image;
     private final TopicRules rules;
@@ -60,6 +65,7 @@ public final class ProduceHandler implements ApiHandler {
     private final Executor checkers;
     private final LongSupplier clockMs;
     private final TrafficListener traffic;
+    private final ResponseBudget responses;
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
@@ -74,7 +80,9 @@ public final class ProduceHandler implements ApiHandler {
             Authorizer authorizer,
             Executor checkers,
             LongSupplier clockMs,
-            TrafficListener traffic) {
+            TrafficListener traffic,
+            ResponseBudget responses) {
+        this.responses = responses;
         this.shards = shards;
         this.image = image;
         this.rules = rules;
@@ -190,6 +198,10 @@ public final class ProduceHandler implements ApiHandler {
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
                 p.check(allAcks, zstd, transactionalId, announced, nowMs);
+                int badRecords = p.badRecords().size();
+                if (badRecords > 1 && !ResponseMemory.attach(ctx, responses).tryCharge(badRecords * BAD_RECORD_BYTES)) {
+                    p.keepFirstBadRecord();
+                }
             }
         }
     }
