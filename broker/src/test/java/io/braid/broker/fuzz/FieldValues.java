@@ -249,7 +249,7 @@ final class FieldValues {
                 || api == ApiKeys.CREATE_PARTITIONS
                 || api.name.contains("AlterConfigs");
         if (named > 3 || (alters && !choices.oneIn(api == ApiKeys.DELETE_TOPICS ? 40 : 6))) {
-            return Safeguards.SPARE_PREFIX + (named > 3 ? named : choices.below(8));
+            return Safeguards.SPARE_PREFIX + (named > 3 ? named : choices.below(5));
         }
         if (api != ApiKeys.PRODUCE && choices.oneIn(3)) {
             return choices.pick(Resources.VIEWS);

@@ -70,6 +70,7 @@ final class FuzzedNode implements AutoCloseable {
                 listeners=DIRECT://127.0.0.1:0,GATEWAY://127.0.0.1:0
                 listener.security.protocol.map=DIRECT:SASL_PLAINTEXT,GATEWAY:SASL_PLAINTEXT
                 listener.name.gateway.gateway=true
+                gateway.hold.ms=200
                 controller.listener=127.0.0.1:0
                 raft.listener=127.0.0.1:0
                 inter.broker.listener=127.0.0.1:0

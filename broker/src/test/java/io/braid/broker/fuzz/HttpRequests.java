@@ -164,7 +164,7 @@ final class HttpRequests {
                                 schema.path("maximum").asLong(1)),
                         Long.SIZE));
             case "topic" -> topic;
-            case "name" -> Safeguards.SPARE_PREFIX + choices.below(8);
+            case "name" -> Safeguards.SPARE_PREFIX + choices.below(5);
             case "group" -> User.PREFIX + "group" + choices.below(40);
             case "prefix", "viewOf" -> choices.pick(User.PREFIX, Resources.VIEWED_PREFIX);
             case "separator" -> ".";

@@ -64,6 +64,8 @@ final class Resources {
                                 "1000")),
                 new NewTopic(TOPICS.get(2), 3, (short) 1)
                         .configs(Map.of("compression.type", "lz4", "message.timestamp.type", "LogAppendTime")),
+                new NewTopic(Safeguards.SPARE_PREFIX + 0, 1, (short) 1),
+                new NewTopic(Safeguards.SPARE_PREFIX + 1, 1, (short) 1),
                 view(VIEWS.get(0), Map.of("view.of", VIEWED_PREFIX)),
                 view(VIEWS.get(1), Map.of("view.of", VIEWED_PREFIX, "view.records", "as-stored")));
         var created = admin.createTopics(topics);
