@@ -275,8 +275,10 @@ public final class FetchHandler implements ApiHandler {
 
     private void done(Client client, RequestContext ctx, FetchResponseData response) {
         client.fetches.poll();
+        // A gateway may send its next fetch from within reply, in which case handle has already served it.
+        RequestContext next = client.fetches.peek();
         ctx.reply(response);
-        if (!client.fetches.isEmpty()) {
+        if (next != null && next.equals(client.fetches.peek())) {
             serve(client);
         }
     }

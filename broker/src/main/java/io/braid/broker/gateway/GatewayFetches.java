@@ -111,8 +111,8 @@ final class GatewayFetches {
 
     private void done(RequestContext context, FetchResponseData answer) {
         waiting.poll();
+        RequestContext next = waiting.peek(); // onRequest serves a fetch that arrives during the reply
         context.reply(answer);
-        RequestContext next = waiting.peek();
         if (next != null) {
             serve(next);
         }

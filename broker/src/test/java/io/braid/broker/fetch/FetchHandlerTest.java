@@ -14,6 +14,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.SharedBudget;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,6 +65,25 @@ class FetchHandlerTest {
         assertThat(handler.sessions()).isEqualTo(1);
     }
 
+    @Test
+    void fetchThatArrivesDuringTheResponseToThePreviousOneIsServedOnce() {
+        ConnectionState client = new ConnectionState(
+                2, "HTTP", connection.remoteAddress(), Principal.ANONYMOUS, new EmbeddedChannel().eventLoop());
+        FetchRequestData waits =
+                new FetchRequestData().setSessionEpoch(0).setMinBytes(1).setMaxWaitMs(1000);
+        Reply sendsNextFetch = new Reply() {
+            @Override
+            public void reply(RequestContext request, ApiMessage answer) {
+                handler.handle(new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", waits, new Reply()));
+            }
+        };
+
+        handler.handle(
+                new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", new FetchRequestData(), sendsNextFetch));
+
+        assertThat(handler.waiting()).isEqualTo(1);
+    }
+
     private FetchResponseData fetch(short version, int session, int epoch) {
         FetchRequestData.FetchTopic topic = new FetchRequestData.FetchTopic()
                 .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartition(3)));
@@ -82,7 +103,7 @@ class FetchHandlerTest {
         return (FetchResponseData) reply.response;
     }
 
-    private static final class Reply implements ReplySink {
+    private static class Reply implements ReplySink {
         ApiMessage response;
 
         @Override
