@@ -427,6 +427,8 @@ public final class ClusterImage {
 
     /** Hashes take '.' for '_', so that names that collide in Kafka's sense meet in one slot. */
     private static final class NameKeys implements HashTrie.Keys<String, TopicImage> {
+        private static final int MAX_HASHED_LENGTH = 249;
+
         @Override
         public int hash(String key) {
             return hashName(key);
@@ -449,7 +451,9 @@ public final class ClusterImage {
 
         static int hashName(String name) {
             long hash = 0;
-            for (int i = 0; i < name.length(); i++) {
+            // No topic has a longer name, but a request can repeat the lookup of a 32 KB name for each of its
+            // partitions.
+            for (int i = 0; i < Math.min(name.length(), MAX_HASHED_LENGTH); i++) {
                 hash = (hash ^ normal(name.charAt(i))) * 0x100000001B3L + 0x9E3779B97F4A7C15L;
             }
             return fold(hash);
