@@ -140,7 +140,14 @@ public final class MessageEncoder {
             throw new IllegalStateException("the pieces of the frame before were not taken");
         }
         FrameWritable.Sizes sizes = new FrameWritable.Sizes();
-        message.addSize(sizes, cache, version);
+        try {
+            message.addSize(sizes, cache, version);
+        } catch (RuntimeException e) {
+            if (ErrorMessages.shorten(message)) {
+                return measure(headerBytes, message, cache, version);
+            }
+            throw e;
+        }
         int frameBytes = headerBytes + sizes.totalSize();
         if (frameBytes < 0 || sizes.totalSize() < 0) {
             throw new IllegalArgumentException("message of key " + message.apiKey() + " exceeds 2 GiB");

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.page.GroupMembersRequest;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -13,16 +17,18 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
-/** Well-formed requests that the decoder must reject because processing them would block a thread or break a response. */
+/** Well-formed requests that could block a thread or make their response impossible to encode. */
 class HostileRequestsTest {
     private static final int ALLOWED = DuplicateKeys.MAX_DUPLICATES + 1;
     private static final int TOO_MANY = ALLOWED + 1;
@@ -93,6 +99,35 @@ class HostileRequestsTest {
         assertThrows(
                 InvalidRequestException.class,
                 () -> decode(ApiKeys.DELETE_GROUPS, version, invalid, longestValidGroup));
+    }
+
+    @Test
+    void errorMessageThatQuotesALongNameIsShortened() {
+        String name = "t".repeat(Short.MAX_VALUE);
+        var result = new CreatePartitionsResponseData.CreatePartitionsTopicResult()
+                .setName(name)
+                .setErrorMessage("Topic " + name + " does not exist.");
+        MessageEncoder encoder = new MessageEncoder();
+        ApiKeys key = ApiKeys.CREATE_PARTITIONS;
+
+        encoder.encodeResponse(
+                UnpooledByteBufAllocator.DEFAULT,
+                Api.kafka(key, (short) 0, (short) 0),
+                (short) 0,
+                1,
+                new CreatePartitionsResponseData().setResults(List.of(result)));
+
+        encoder.pieces().forEach(ReferenceCountUtil::release);
+        assertEquals(name, result.name());
+        assertTrue(
+                result.errorMessage().matches("Topic t{494}\\.\\.\\.t{484} does not exist\\."), result.errorMessage());
+    }
+
+    @Test
+    void negativeIndexOfTheFirstGroupMemberIsMalformed() {
+        ByteBufferAccessor body = MessageUtil.toByteBufferAccessor(new GroupMembersRequest("g", -1), (short) 0);
+
+        assertThrows(MalformedException.class, () -> new GroupMembersRequest().read(body, (short) 0));
     }
 
     private static ApiMessage produce(int topics, IntFunction<Integer> key) {

@@ -1,5 +1,6 @@
 package io.braid.broker.handler;
 
+import io.braid.protocol.ErrorMessages;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.ResponseGuard;
@@ -133,6 +134,11 @@ public class ResponseMemory implements ResponseGuard {
             return size.totalSize();
         } catch (BufferOverflowException e) {
             return maxBytes + 1;
+        } catch (RuntimeException e) {
+            if (ErrorMessages.shorten(message)) {
+                return wireBytes(message, version, maxBytes);
+            }
+            throw e;
         }
     }
 

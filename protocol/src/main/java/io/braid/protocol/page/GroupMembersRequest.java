@@ -2,6 +2,7 @@ package io.braid.protocol.page;
 
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 
 /** Asks the coordinator of a group what the group is like, and for members of it. */
@@ -38,5 +39,8 @@ public final class GroupMembersRequest extends VendorMessage {
     protected void decode(ByteReader in) {
         group = in.readString();
         from = in.readVarint();
+        if (from < 0) {
+            throw new MalformedException("the index of the first member is negative: " + from);
+        }
     }
 }
