@@ -4,7 +4,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
@@ -19,6 +21,13 @@ final class Resources {
     static final List<String> TOPICS =
             List.of(VIEWED_PREFIX + "plain", VIEWED_PREFIX + "compact", VIEWED_PREFIX + "recompress");
     static final List<String> VIEWS = List.of(User.PREFIX + "view", User.PREFIX + "stored-view");
+
+    /** Generated prefix rules and quotas can legitimately delete a topic or prevent its creation. */
+    private static final Set<Errors> CAUSED_BY_RULES_OR_QUOTAS = Set.of(
+            Errors.UNKNOWN_TOPIC_OR_PARTITION,
+            Errors.POLICY_VIOLATION,
+            Errors.INVALID_REPLICATION_FACTOR,
+            Errors.INVALID_CONFIG);
 
     private final Admin admin;
     private final Map<String, Uuid> topicIds = new HashMap<>();
@@ -43,14 +52,7 @@ final class Resources {
                 .filter(name -> !name.equals(SteadyClient.NAME))
                 .toList();
         for (var deletion : admin.deleteTopics(fuzzed).topicNameValues().values()) {
-            try {
-                deletion.get();
-            } catch (ExecutionException e) {
-                // A generated rule may have deleted an empty topic in the meantime.
-                if (Errors.forException(e.getCause()) != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
-                    throw e;
-                }
-            }
+            await(deletion);
         }
         List<NewTopic> topics = List.of(
                 new NewTopic(TOPICS.get(0), 3, (short) 1),
@@ -70,9 +72,20 @@ final class Resources {
                 view(VIEWS.get(1), Map.of("view.of", VIEWED_PREFIX, "view.records", "as-stored")));
         var created = admin.createTopics(topics);
         for (NewTopic topic : topics) {
-            topicIds.put(topic.name(), created.topicId(topic.name()).get());
+            await(created.topicId(topic.name())).ifPresent(id -> topicIds.put(topic.name(), id));
         }
         reported.clear();
+    }
+
+    private static <T> Optional<T> await(Future<T> result) throws InterruptedException, ExecutionException {
+        try {
+            return Optional.ofNullable(result.get());
+        } catch (ExecutionException e) {
+            if (CAUSED_BY_RULES_OR_QUOTAS.contains(Errors.forException(e.getCause()))) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private static NewTopic view(String name, Map<String, String> configs) {
