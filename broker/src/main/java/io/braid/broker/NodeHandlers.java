@@ -17,6 +17,7 @@ import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.InitProducerIdHandler;
 import io.braid.broker.handler.LedBytes;
+import io.braid.broker.handler.ListingQueue;
 import io.braid.broker.handler.LogDirs;
 import io.braid.broker.handler.ProducerIds;
 import io.braid.broker.handler.ResponseLimits;
@@ -278,7 +279,7 @@ final class NodeHandlers implements AutoCloseable {
 
     /** Where the requests of clients go in: whatever stands before the table lets them through to it. */
     RequestHandler entrance() {
-        return responses.before(new ChangeAudit(throttle));
+        return responses.before(new ListingQueue(new ChangeAudit(throttle)));
     }
 
     ClientMemory clients() {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.BaseRecords;
@@ -115,6 +116,9 @@ public final class MessageEncoder {
 
     /** Releases the records of a message that will not be sent, also of one that cannot be written. */
     public static void discard(ApiMessage message, short version) {
+        if (message instanceof MetadataResponseData) { // has no records, and may have millions of partitions
+            return;
+        }
         if (message instanceof FetchResponseData fetch) {
             fetch.responses().forEach(topic -> topic.partitions().forEach(partition -> release(partition.records())));
             return;

@@ -103,7 +103,7 @@ public final class ResponseLimits {
         }
 
         @Override
-        public Optional<ApiMessage> admit(ApiMessage response) {
+        Optional<ApiMessage> check(ApiMessage response) {
             Optional<ApiException> earlier = rejection();
             if (earlier.isPresent()) {
                 return rejected(earlier.get());

@@ -7,6 +7,7 @@ import io.braid.protocol.network.ResponseGuard;
 import io.braid.protocol.network.SharedBudget;
 import java.nio.BufferOverflowException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,6 +36,7 @@ public class ResponseMemory implements ResponseGuard {
     private final Principal user;
     private final boolean forwarded;
     private final Errors busy;
+    private final AtomicReference<Runnable> onBuilt = new AtomicReference<>();
 
     // Guarded by this.
     private long chargedBytes;
@@ -162,13 +164,37 @@ public class ResponseMemory implements ResponseGuard {
         return Optional.ofNullable(rejection);
     }
 
+    /** Runs the action once, when the handler has responded or failed. */
+    void whenBuilt(Runnable action) {
+        onBuilt.set(action);
+    }
+
+    private void built() {
+        Runnable action = onBuilt.getAndSet(null);
+        if (action != null) {
+            action.run();
+        }
+    }
+
     @Override
-    public Optional<ApiMessage> admit(ApiMessage response) {
+    public final Optional<ApiMessage> admit(ApiMessage response) {
+        Optional<ApiMessage> checked = check(response);
+        built();
+        return checked;
+    }
+
+    /** See {@link #admit}. */
+    Optional<ApiMessage> check(ApiMessage response) {
         return Optional.of(response);
     }
 
     @Override
-    public synchronized void release() {
+    public void release() {
+        releaseCharge();
+        built();
+    }
+
+    private synchronized void releaseCharge() {
         budget.heap().release(user, shared(chargedBytes));
         chargedBytes = 0;
         released = true;
@@ -177,7 +203,7 @@ public class ResponseMemory implements ResponseGuard {
     private synchronized ApiException reject(ApiException why) {
         if (rejection == null) {
             rejection = why;
-            release();
+            releaseCharge();
         }
         return rejection;
     }

@@ -364,7 +364,7 @@ class ResponseLimitsTest {
             error = "responses wait; a connection that blocks them for 30 s is closed")
     void unreadResponsesOfATenantLeaveMemoryForTheAdministrator() throws Exception {
         List<Client> stalled = new ArrayList<>();
-        for (int i = 0; i < 12; i++) { // more than the direct memory
+        for (int i = 0; i < 2; i++) {
             stalled.add(connect("tenant"));
             stalled.get(i).send(metadata(WIDE), 12);
         }
@@ -372,6 +372,7 @@ class ResponseLimitsTest {
         MetadataResponseData response = connect("admin").call(metadata(MEDIUM), 12);
         assertThat(response.topics().find(MEDIUM).partitions()).hasSize(50_000);
 
+        assertThat(stalled).as("the tenant's part holds one such response").filteredOn(Client::hasInput).hasSize(1);
         Client last = stalled.stream()
                 .filter(client -> !client.hasInput())
                 .findFirst()
