@@ -18,6 +18,8 @@ import org.apache.kafka.common.Uuid;
  * what did not change, and a topic of one partition costs about 220 bytes in all. Read from any thread.
  */
 public final class ClusterImage {
+    private static final int MAX_TOPIC_NAME_LENGTH = 249;
+
     /** Nothing at all: what a broker or a controller begins with. */
     public static final ClusterImage EMPTY = new ClusterImage(
             0,
@@ -144,7 +146,8 @@ public final class ClusterImage {
     }
 
     public Optional<TopicImage> topic(String name) {
-        return Optional.ofNullable(byName.get(name));
+        // Handlers look up a name once per partition, so hashing a very long one would stall their thread.
+        return name.length() > MAX_TOPIC_NAME_LENGTH ? Optional.empty() : Optional.ofNullable(byName.get(name));
     }
 
     public Optional<TopicImage> topic(Uuid id) {

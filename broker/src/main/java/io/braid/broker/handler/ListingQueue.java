@@ -27,7 +27,9 @@ public final class ListingQueue implements RequestHandler {
     @Override
     public void handle(RequestContext request) {
         short key = request.apiKey();
-        if (key != ApiKeys.LIST_GROUPS.id && key != ApiKeys.LIST_TRANSACTIONS.id && key != ApiKeys.DESCRIBE_LOG_DIRS.id) {
+        if (key != ApiKeys.LIST_GROUPS.id
+                && key != ApiKeys.LIST_TRANSACTIONS.id
+                && key != ApiKeys.DESCRIBE_LOG_DIRS.id) {
             next.handle(request);
         } else if (startsOrWaits(request)) {
             start(request);

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 
 class ListingQueueTest {
     private final List<RequestContext> started = new ArrayList<>();
-    private final RequestHandler queue =
-            new ResponseLimits(ResponseBudget.UNLIMITED, HandlerTable.builder().build()).before(new ListingQueue(started::add));
+    private final RequestHandler queue = new ResponseLimits(
+                    ResponseBudget.UNLIMITED, HandlerTable.builder().build())
+            .before(new ListingQueue(started::add));
 
     @Test
     void eachResponseOrFailureStartsOneWaitingListing() {
@@ -40,15 +41,16 @@ class ListingQueueTest {
     private static RequestContext listGroups() {
         ConnectionState connection = new ConnectionState(
                 1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
-        return new RequestContext(connection, ApiKeys.LIST_GROUPS.id, (short) 0, "test", new ListGroupsRequestData(), new ReplySink() {
-            @Override
-            public void reply(RequestContext request, ApiMessage response) {}
+        return new RequestContext(
+                connection, ApiKeys.LIST_GROUPS.id, (short) 0, "test", new ListGroupsRequestData(), new ReplySink() {
+                    @Override
+                    public void reply(RequestContext request, ApiMessage response) {}
 
-            @Override
-            public void replyNothing(RequestContext request) {}
+                    @Override
+                    public void replyNothing(RequestContext request) {}
 
-            @Override
-            public void close(RequestContext request, String reason) {}
-        });
+                    @Override
+                    public void close(RequestContext request, String reason) {}
+                });
     }
 }

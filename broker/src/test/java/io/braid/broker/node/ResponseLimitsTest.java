@@ -372,7 +372,10 @@ class ResponseLimitsTest {
         MetadataResponseData response = connect("admin").call(metadata(MEDIUM), 12);
         assertThat(response.topics().find(MEDIUM).partitions()).hasSize(50_000);
 
-        assertThat(stalled).as("the tenant's part holds one such response").filteredOn(Client::hasInput).hasSize(1);
+        assertThat(stalled)
+                .as("the tenant's part holds one such response")
+                .filteredOn(Client::hasInput)
+                .hasSize(1);
         Client last = stalled.stream()
                 .filter(client -> !client.hasInput())
                 .findFirst()
