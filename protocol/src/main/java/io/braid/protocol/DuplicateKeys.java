@@ -31,14 +31,17 @@ public final class DuplicateKeys {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
-    /** The arrays that become hash tables in the request or in its response, each with the number of leading fields that identify an element. */
+    /**
+     * The checked arrays, each with the number of leading fields that identify an element. They become hash tables in the request or in its
+     * response, or their handler holds a snapshot of the log for each element.
+     */
     private static final Map<ApiKeys, Map<String, Integer>> KEYED_ARRAYS = new EnumMap<>(Map.ofEntries(
             Map.entry(ApiKeys.PRODUCE, Map.of("topic_data", 1)),
             Map.entry(ApiKeys.JOIN_GROUP, Map.of("protocols", 1)),
             Map.entry(ApiKeys.CREATE_TOPICS, Map.of("topics", 1, "assignments", 1, "configs", 1)),
             Map.entry(ApiKeys.DELETE_TOPICS, Map.of("topics", 2, "topic_names", 1)),
             Map.entry(ApiKeys.DELETE_RECORDS, Map.of("topics", 1, "partitions", 1)),
-            Map.entry(ApiKeys.OFFSET_FOR_LEADER_EPOCH, Map.of("topics", 1)),
+            Map.entry(ApiKeys.OFFSET_FOR_LEADER_EPOCH, Map.of("topics", 1, "partitions", 1)),
             Map.entry(
                     ApiKeys.ADD_PARTITIONS_TO_TXN,
                     Map.of("transactions", 1, "topics", 1, "v3_and_below_topics", 1, "partitions", 1)),

@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -38,6 +39,7 @@ class HostileRequestsTest {
         for (IntFunction<ApiMessage> request : List.<IntFunction<ApiMessage>>of(
                 count -> produce(count, i -> 0),
                 count -> deleteGroups(Collections.nCopies(count, "g")),
+                HostileRequestsTest::offsetForLeaderEpoch,
                 HostileRequestsTest::offsetDelete)) {
             ApiKeys key = ApiKeys.forId(request.apply(0).apiKey());
             for (short version : key.allVersions()) {
@@ -151,6 +153,16 @@ class HostileRequestsTest {
                         .setName("t")
                         .setPartitions(Collections.nCopies(
                                 partitions, new OffsetDeleteRequestData.OffsetDeleteRequestPartition())));
+        return request;
+    }
+
+    private static ApiMessage offsetForLeaderEpoch(int partitions) {
+        OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData();
+        request.topics()
+                .add(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
+                        .setTopic("t")
+                        .setPartitions(Collections.nCopies(
+                                partitions, new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition())));
         return request;
     }
 

@@ -63,6 +63,7 @@ final class SteadyClient implements AutoCloseable {
                 findings.add("the well-behaved client failed", e);
             }
         } finally {
+            Thread.interrupted(); // closing fails on an interrupted thread
             producer.close(Duration.ZERO);
         }
     }
