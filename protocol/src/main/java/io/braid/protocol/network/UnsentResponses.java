@@ -45,6 +45,7 @@ final class UnsentResponses {
         encodedBytes += bytes;
         if (!charged && share.isCharged()) {
             charged = true;
+            seenRejections = share.budget().rejections();
             progressNs = System.nanoTime();
         }
         return true;
