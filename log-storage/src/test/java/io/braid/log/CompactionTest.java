@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +30,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which records of a compacted topic survive, and how they are found. */
 class CompactionTest extends CompactedLog {
@@ -61,6 +64,36 @@ class CompactionTest extends CompactedLog {
 
         assertThat(records(0)).containsExactly("1:b=2", "2:a=old", "3:b=3", "4:b=4");
         assertThat(records(1)).containsExactly("1:c=2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void deletedKeyStaysDeletedWhenALimitOnTheRewriteStopsApplying(boolean firstBatch, boolean compactedBefore)
+            throws IOException {
+        settings = new TopicCompaction(0, 0, NEVER, 0, 0);
+        long offset = firstBatch ? 0 : append(0, record("b", "1"), record("b", "2")) + 2;
+        append(0, Keyed.unreadableAtEnd(offset, record("a", "old"), record("x", "1")));
+        append(0, record("y", "1"));
+        if (compactedBefore) {
+            assertThat(compact().skipped()).isEmpty();
+        }
+        append(0, record("a", null));
+        append(1, record("c", "1"));
+        append(1, record("c", "2"));
+        Map<String, String> before = latest();
+
+        CompactionResult limited = compact();
+        assertThat(limited.skipped()).singleElement().asString().contains("offset " + offset, "empty members");
+        assertThat(limited.again()).isFalse();
+        log.reopen();
+        assertThat(latest()).isEqualTo(before);
+        assertThat(records(1)).containsExactly("1:c=2");
+
+        append(0, record("x", "2")); // the rewrite no longer copies the last record
+        assertThat(compact().skipped()).isEmpty();
+        append(0, record("y", "2"));
+        compact();
+        assertThat(latest()).doesNotContainKey("a").containsEntry("x", "2").containsEntry("y", "2");
     }
 
     @Test

@@ -25,8 +25,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * Records without a key have no place in a compacted topic and go; only topics that were not compacted before have any. An abort
  * marker expires like a tombstone, by {@link #expireMarker}; other control batches stay.
  *
- * <p>Records are streamed, so their size does not matter: one pass selects the survivors and a second copies them. A batch that exceeds a
- * memory limit stays unchanged, and so do all later tombstones, which may supersede its records. Owned by one thread.
+ * <p>Records are streamed, so their size does not matter: one pass selects the survivors and a second copies them. Owned by one thread.
  */
 final class BatchCleaner {
     /** So far ahead a time can be told. */
@@ -37,7 +36,6 @@ final class BatchCleaner {
     private final long mappedTo;
     private final long nowMs;
     private final long newHorizonMs;
-    private String skipped;
     private long recordsRead;
     private long recordsKept;
 
@@ -63,17 +61,13 @@ final class BatchCleaner {
      * @param batch between position and limit; left as it is
      * @param keepHeader whether the batch stays, without records, when none of them does
      * @return the batch, or what is left of it; empty when nothing is
+     * @throws DecompressionLimitException if reading or rewriting the batch exceeds a memory limit
      */
     public Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) throws IOException {
         if (BatchHeader.isControl(batch, batch.position())) {
             return Optional.of(batch);
         }
-        try {
-            return filter(batch, keepHeader);
-        } catch (DecompressionLimitException e) {
-            skipped = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + e.getMessage();
-            return Optional.of(batch);
-        }
+        return filter(batch, keepHeader);
     }
 
     /**
@@ -131,7 +125,7 @@ final class BatchCleaner {
     private Survivors select(ByteBuffer batch) throws IOException {
         Survivors survivors = new Survivors();
         boolean marker = BatchHeader.isControl(batch, batch.position());
-        boolean removesTombstones = skipped == null && isPastHorizon(batch);
+        boolean removesTombstones = isPastHorizon(batch);
         try (RecordStream record = RecordStream.ofStored(batch, batch.position(), decompression)) {
             for (int i = 0; record.next(); i++) {
                 int keyBytes = record.readVarint();
@@ -201,11 +195,6 @@ final class BatchCleaner {
                 batch.isTransactional(),
                 batch.isControlBatch());
         return output.flip();
-    }
-
-    /** Describes the last batch that stayed unchanged because of a memory limit, if there is one. */
-    Optional<String> skipped() {
-        return Optional.ofNullable(skipped);
     }
 
     /** Records looked at. */

@@ -22,6 +22,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * {@code delete.retention.ms} after the pass that removed its records, and for as long as the log lists its transaction as
  * aborted: a consumer that is told of an abort skips the producer's batches until it sees the marker.
  *
+ * <p>The pass ends before a batch that exceeds a memory limit, and the old batches from there on remain valid. Otherwise the keys after
+ * that batch would count as compacted and never be mapped again, and a tombstone could expire before a record that it deletes.
+ *
  * <p>A batch stays as a header when its records go but it is the newest of a producer (the producer goes on after a restart), the
  * first of a leader epoch (the ends of epochs stay as they were) or the last of the pass (it says how far the partition is
  * compacted). Used once, by one thread.
@@ -39,6 +42,8 @@ public final class LatestRecordSelector implements BatchSelector {
     private long mappedTo;
     private boolean full;
     private String blocked;
+    private boolean interrupted;
+    private long selectedEnd = -1;
     private int epoch = -1;
     private long bytesRead;
 
@@ -82,9 +87,7 @@ public final class LatestRecordSelector implements BatchSelector {
             try {
                 mapKeys(batch, dirtyOffset);
             } catch (DecompressionLimitException e) {
-                // The pass must end here. Otherwise the batch would count as compacted although its keys were never
-                // mapped.
-                blocked = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + e.getMessage();
+                block(batch, e);
                 mappedTo = before;
                 return false;
             }
@@ -98,6 +101,10 @@ public final class LatestRecordSelector implements BatchSelector {
             return !full;
         });
         return endOffset;
+    }
+
+    private void block(ByteBuffer batch, DecompressionLimitException limit) {
+        blocked = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + limit.getMessage();
     }
 
     private boolean isAborted(ByteBuffer batch) {
@@ -133,6 +140,9 @@ public final class LatestRecordSelector implements BatchSelector {
 
     @Override
     public Verdict select(Candidate candidate) throws IOException {
+        if (interrupted) {
+            return Verdict.DROP; // the output replaces old batches only up to its last offset
+        }
         ByteBuffer batch = candidate.bytes();
         int at = batch.position();
         bytesRead += batch.remaining();
@@ -141,7 +151,18 @@ public final class LatestRecordSelector implements BatchSelector {
         if (BatchHeader.isTransactional(batch, at) && BatchHeader.isControl(batch, at)) {
             left = cleanMarker(batch, at, keepsHeader);
         } else {
-            left = isAborted(batch) ? cleaner.withoutRecords(batch, keepsHeader) : cleaner.clean(batch, keepsHeader);
+            try {
+                left = isAborted(batch)
+                        ? cleaner.withoutRecords(batch, keepsHeader)
+                        : cleaner.clean(batch, keepsHeader);
+            } catch (DecompressionLimitException e) {
+                block(batch, e);
+                interrupted = true;
+                return Verdict.DROP;
+            }
+        }
+        if (left.isPresent()) {
+            selectedEnd = BatchHeader.lastOffset(batch, at) + 1;
         }
         epoch = Math.max(epoch, BatchHeader.leaderEpoch(batch, at));
         return left.map(Verdict::replace).orElse(Verdict.DROP);
@@ -180,18 +201,23 @@ public final class LatestRecordSelector implements BatchSelector {
         return cleaner == null ? 0 : cleaner.recordsKept();
     }
 
-    /** Returns whether the pass ends early, before a batch that this broker cannot decompress. */
+    /** Returns the offset after the last batch that was kept, or -1 if there is none. */
+    public long selectedEnd() {
+        return selectedEnd;
+    }
+
+    /** Returns whether the pass ends early, before a batch that exceeds a memory limit. */
     public boolean isBlocked() {
         return blocked != null;
     }
 
     /** Describes a batch that was left uncompacted because of a memory limit, if there is one. */
     public Optional<String> skipped() {
-        return Optional.ofNullable(blocked).or(() -> cleaner == null ? Optional.empty() : cleaner.skipped());
+        return Optional.ofNullable(blocked);
     }
 
     /** Whether the map had no room for the whole dirty part: another pass is due. */
     public boolean isPartial() {
-        return full;
+        return full && !interrupted;
     }
 }

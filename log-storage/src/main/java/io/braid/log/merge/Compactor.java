@@ -252,9 +252,12 @@ public final class Compactor {
                 bytesRead += latest.bytesRead();
                 recordsRead += latest.recordsRead();
                 recordsKept += latest.recordsKept();
-                if (stuck) {
-                    batches = null;
-                    return;
+                if (latest.isBlocked()) {
+                    endOffset = latest.selectedEnd();
+                    if (endOffset < 0) {
+                        batches = null;
+                        return;
+                    }
                 }
                 if (latest.isPartial()) {
                     again = true;

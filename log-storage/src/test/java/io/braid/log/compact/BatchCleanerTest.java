@@ -2,8 +2,10 @@ package io.braid.log.compact;
 
 import static io.braid.log.compact.Keyed.record;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.DecompressionLimitException;
 import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -194,17 +196,10 @@ class BatchCleanerTest {
     }
 
     @Test
-    void batchAboveALimitStaysAndSoDoLaterTombstones() throws IOException {
-        ByteBuffer tombstone = Keyed.batch(Compression.NONE, 10, 0, record(100, "a", null));
-        newer("a", 10);
-        ByteBuffer marked = clean(tombstone, false).orElseThrow();
+    void rejectsABatchAboveALimit() throws IOException {
         ByteBuffer unreadable = Keyed.unreadable(0);
-        BatchCleaner later = cleaner(Long.MAX_VALUE, NOW + DELETE_RETENTION);
 
-        assertThat(later.clean(unreadable, false)).containsSame(unreadable);
-        assertThat(later.clean(marked, false)).containsSame(marked);
-        assertThat(later.skipped())
-                .hasValueSatisfying(reason -> assertThat(reason).startsWith("offset 0:"));
+        assertThatThrownBy(() -> clean(unreadable, false)).isInstanceOf(DecompressionLimitException.class);
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {

@@ -16,6 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /** Batches of keyed records, and what they hold as text. */
 public final class Keyed {
@@ -71,6 +72,25 @@ public final class Keyed {
             batch.put(member.toByteArray());
         }
         batch.put(sound.position(BatchHeader.SIZE)).flip();
+        BatchHeader.setCompression(batch, 0, CompressionType.GZIP.id, batch.limit());
+        return batch;
+    }
+
+    /** Builds a gzip batch in which only the last byte follows too many empty members, so only a copy of its last record fails. */
+    public static ByteBuffer unreadableAtEnd(long offset, SimpleRecord... records) throws IOException {
+        byte[] plain = Utils.toArray(batch(Compression.NONE, offset, 0, records));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(plain, 0, BatchHeader.SIZE);
+        try (GZIPOutputStream member = new GZIPOutputStream(out)) {
+            member.write(plain, BatchHeader.SIZE, plain.length - BatchHeader.SIZE - 1);
+        }
+        for (int i = 0; i < 2 * Decompression.MAX_EMPTY_GZIP_MEMBERS; i++) {
+            new GZIPOutputStream(out).close();
+        }
+        try (GZIPOutputStream member = new GZIPOutputStream(out)) {
+            member.write(plain[plain.length - 1]);
+        }
+        ByteBuffer batch = ByteBuffer.wrap(out.toByteArray());
         BatchHeader.setCompression(batch, 0, CompressionType.GZIP.id, batch.limit());
         return batch;
     }
