@@ -169,14 +169,17 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 }));
     }
 
-    /** Lets {@code look} see the core if it is loaded; {@code otherwise} hears why not. Any thread. */
-    public void inspect(Consumer<C> look, Consumer<Errors> otherwise) {
+    /**
+     * Lets {@code look} see the core if it is loaded; {@code otherwise} hears why not. Any thread.
+     *
+     * @param omitTooLarge whether a partition that does not fit in memory reports NOT_COORDINATOR, which listings skip
+     */
+    public void inspect(boolean omitTooLarge, Consumer<C> look, Consumer<Errors> otherwise) {
         boolean submitted = log.run(partition, nowMs -> {
             if (phase == Phase.ACTIVE) {
                 look.accept(core);
-            } else if (phase == Phase.TOO_LARGE) {
-                otherwise.accept(
-                        Errors.NOT_COORDINATOR); // listings omit it, so that the operator can find groups to delete
+            } else if (phase == Phase.TOO_LARGE && omitTooLarge) {
+                otherwise.accept(Errors.NOT_COORDINATOR);
             } else {
                 otherwise.accept(refusal());
             }

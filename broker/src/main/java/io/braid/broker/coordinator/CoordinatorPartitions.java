@@ -134,10 +134,19 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
 
     /** Looks at every partition's core and joins what is found; fails if one of them cannot be looked at. */
     public <T> CompletableFuture<List<T>> inspectAll(Function<C, List<T>> look) {
+        return inspect(false, look);
+    }
+
+    /** As {@link #inspectAll}, but omits partitions that do not fit in memory, so that an operator can find state to delete. */
+    public <T> CompletableFuture<List<T>> inspectFitting(Function<C, List<T>> look) {
+        return inspect(true, look);
+    }
+
+    private <T> CompletableFuture<List<T>> inspect(boolean omitTooLarge, Function<C, List<T>> look) {
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         for (CoordinatorPartition<C, R, Q> one : led.values()) {
             CompletableFuture<List<T>> part = new CompletableFuture<>();
-            one.inspect(core -> part.complete(look.apply(core)), error -> {
+            one.inspect(omitTooLarge, core -> part.complete(look.apply(core)), error -> {
                 if (error == Errors.NOT_COORDINATOR) {
                     part.complete(List.of()); // it has just gone elsewhere
                 } else {

@@ -38,7 +38,7 @@ final class GroupCensusTaker {
     /** Completes on any thread; fails while a partition is being loaded. */
     CompletableFuture<GroupCensus> take(HighWatermarks leaders) {
         return partitions
-                .inspectAll(core -> GroupCensus.count(core.state(), MAX_OFFSETS))
+                .inspectFitting(core -> GroupCensus.count(core.state(), MAX_OFFSETS))
                 .thenCompose(counted -> measure(counted, leaders));
     }
 

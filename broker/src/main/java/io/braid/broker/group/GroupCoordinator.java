@@ -200,7 +200,7 @@ public final class GroupCoordinator {
     /** The groups of all partitions that this broker leads; COORDINATOR_LOAD_IN_PROGRESS while one of them is loaded. */
     public CompletableFuture<List<ListedGroup>> list(Collection<String> states, Collection<String> types) {
         GroupListing listing = GroupListing.of(states, types);
-        return partitions.inspectAll(core -> listing.of(core.state()));
+        return partitions.inspectFitting(core -> listing.of(core.state()));
     }
 
     /** The next of these groups, in the order of their ids. */
@@ -208,7 +208,7 @@ public final class GroupCoordinator {
         GroupListing listing = GroupListing.of(request.states(), request.types());
         int each = Math.max(MIN_GROUPS_A_PART, GROUPS_A_PAGE / Math.max(1, partitions.count()));
         return partitions
-                .inspectAll(
+                .inspectFitting(
                         core -> List.of(GroupsPart.of(core.state(), listing, request.prefix(), request.after(), each)))
                 .thenApply(GroupsPart::join);
     }

@@ -222,6 +222,12 @@ class CoordinatorPartitionTest {
         assertThat(memory.unloadedPartitions()).isEqualTo(1);
         assertThat(memory.usedBytes()).isEqualTo(otherPartition.bytes());
 
+        List<Errors> listings = new ArrayList<>();
+        next.inspect(false, core -> listings.add(Errors.NONE), listings::add);
+        next.inspect(true, core -> listings.add(Errors.NONE), listings::add);
+        log.turn();
+        assertThat(listings).containsExactly(Errors.COORDINATOR_NOT_AVAILABLE, Errors.NOT_COORDINATOR);
+
         otherPartition.add("other", -otherPartition.bytes());
         pass(next, 1000);
         Sent<OffsetFetchResponseGroup> read = fetch(next, "g99");

@@ -210,7 +210,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     /** Measures what there is; the events hear of it a moment later. */
     public void measure(long nowMs) {
         var unused = partitions
-                .inspectAll(core -> List.of(core.oldestStartMs()))
+                .inspectFitting(core -> List.of(core.oldestStartMs()))
                 .thenAccept(starts -> {
                     long oldestMs =
                             starts.stream().mapToLong(start -> start).min().orElse(Long.MAX_VALUE);
