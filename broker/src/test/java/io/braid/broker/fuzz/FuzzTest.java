@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The short fuzzing run: a fixed seed and a fixed number of cases. {@code tests/fuzz.sh} runs longer. */
 class FuzzTest {
     private static final long SEED = 1;
-    private static final int CASES = 400;
+    private static final int CASES = 280;
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
