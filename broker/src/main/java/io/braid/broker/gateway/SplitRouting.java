@@ -149,13 +149,15 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         if (rows.stream().allMatch(row -> error(row.data()) == Errors.NONE)) {
             return Sorted.settled(answer);
         }
+        // The supplier scans the whole request, so it is called once and not for each row.
+        boolean isEarly = rows.stream().anyMatch(row -> followsFromEarlier(error(row.data()))) && early.getAsBoolean();
         Map<Row.Key, Row<P>> asked = null;
         List<Row<P>> again = new ArrayList<>();
         List<Row<S>> refused = new ArrayList<>();
         List<Row<S>> settled = new ArrayList<>(rows.size());
         for (Row<S> row : rows) {
             Errors error = error(row.data());
-            if (place.moved(map, row, error) || (followsFromEarlier(error) && early.getAsBoolean())) {
+            if (place.moved(map, row, error) || (followsFromEarlier(error) && isEarly)) {
                 asked = asked == null ? byKey((Q) part) : asked;
                 Row<P> of = asked.get(row.key());
                 if (of != null && repeatable((Q) part, of.data(), error)) {
