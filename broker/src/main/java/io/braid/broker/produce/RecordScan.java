@@ -25,9 +25,6 @@ final class RecordScan {
     /** The timestamp of a record that has none. */
     static final long NO_TIMESTAMP = -1;
 
-    /** The length of a null. */
-    private static final byte NULL = 1;
-
     private final long baseTimestamp;
     private long maxTimestamp = NO_TIMESTAMP;
     private long minTimestamp = Long.MAX_VALUE;
@@ -156,13 +153,13 @@ final class RecordScan {
         }
         addTimestamp(baseTimestamp + ((timestampDelta >>> 1) ^ -(timestampDelta & 1)));
         offsetsInOrder &= offsetDelta == index << 1;
-        allKeyed &= key != NULL;
+        allKeyed &= isPresent(key);
         return true;
     }
 
     private void addAny(ByteBuffer in, int from, int end, int index) {
         int key = addNumbers(in, from, index);
-        addKey(in.get(key) != NULL);
+        addKey(isPresent(in.get(key)));
         int headers = skip(in, skip(in, key, end), end);
         int last = in.get(headers) == 0 ? headers + 1 : skipHeaders(in, headers, end);
         if (last != end) {
@@ -187,6 +184,11 @@ final class RecordScan {
         }
     }
 
+    /** Any negative length means null; the lowest bit of a zigzag varint is its sign. */
+    private static boolean isPresent(int firstByteOfLength) {
+        return (firstByteOfLength & 1) == 0;
+    }
+
     void addKey(boolean present) {
         allKeyed &= present;
     }
@@ -196,7 +198,7 @@ final class RecordScan {
         int headers = number(in, from, at);
         checkHeaders(headers);
         for (int i = 0; i < headers; i++) {
-            checkHeaderKey(in.get(at) != NULL);
+            checkHeaderKey(isPresent(in.get(at)));
             at = skip(in, skip(in, at, end), end);
         }
         return at;

@@ -15,6 +15,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -143,6 +144,21 @@ class BatchCheckTest {
         assertThat(BatchCheck.check(batch(CompressionType.LZ4, 3), compacted, NOW_MS)
                         .error())
                 .isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void anyNegativeKeyLengthMeansNoKey() {
+        BatchRules compacted = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
+        ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(NOW_MS, null, new byte[1]))
+                .buffer();
+        int keyLength = DefaultRecordBatch.RECORD_BATCH_OVERHEAD + 4;
+        assertThat(batch.get(keyLength)).isEqualTo((byte) 1);
+        batch.put(keyLength, (byte) 3); // -2
+        CRC32C crc = new CRC32C();
+        crc.update(batch.duplicate().position(DefaultRecordBatch.CRC_OFFSET + 4));
+        batch.putInt(DefaultRecordBatch.CRC_OFFSET, (int) crc.getValue());
+
+        assertThat(BatchCheck.check(batch, compacted, NOW_MS).error()).isEqualTo(Errors.INVALID_RECORD);
     }
 
     @ParameterizedTest
