@@ -214,6 +214,8 @@ public final class BraidNode implements AutoCloseable {
         EventLoopGroup group = eventLoops(metrics);
         admin = opened(AdminServer.start(
                 config.listeners().admin().toBind(), metrics::scrape, this::notReady, this::failure, security.admin()));
+        StateMemory state =
+                new StateMemory(config.values(), Runtime.getRuntime().maxMemory());
         // Before the broker, so that it is there until the broker has taken its leave.
         EventLoopGroup controllerLoops = controllerLoops();
         if (config.node().isController()) {
@@ -225,14 +227,22 @@ public final class BraidNode implements AutoCloseable {
             }
             OwnerOnly.restrict(directory); // the metadata log contains SCRAM keys
             controller = opened(ControllerRole.start(
-                    config, security.cluster(), directory, controllerLoops, metrics.requests(), this::onFatal));
+                    config, state, security.cluster(), directory, controllerLoops, metrics.requests(), this::onFatal));
             quorumGauges(metrics);
         } else {
             metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
         }
         if (config.node().isBroker()) {
             broker = opened(Uninterrupted.call(() -> BrokerRole.prepare(
-                    config, security, directories, logConfig(), ports.clients(), group, metrics, this::quorumInfo)));
+                    config,
+                    state,
+                    security,
+                    directories,
+                    logConfig(),
+                    ports.clients(),
+                    group,
+                    metrics,
+                    this::quorumInfo)));
             register(directories.values(), metas.get(0), controllerLoops, security.cluster());
         }
         if (controller != null) {

@@ -7,7 +7,6 @@ import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
-import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicConfigs;
@@ -44,6 +43,7 @@ import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.network.SharedBudget;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
@@ -96,6 +96,7 @@ final class BrokerRole implements AutoCloseable {
 
     private static final long CUT_OFF_INTERVAL_MS = 500;
     private static final long SPACE_INTERVAL_MS = 1000;
+    private static final long STATE_INTERVAL_MS = 1000;
     private static final long TOTALS_INTERVAL_MS = 5000;
     private static final long CENSUS_INTERVAL_MS = 10_000;
     private static final long TRAFFIC_INTERVAL_MS = 10_000;
@@ -136,6 +137,7 @@ final class BrokerRole implements AutoCloseable {
 
     private BrokerRole(
             NodeConfig config,
+            StateMemory state,
             NodeSecurity security,
             Map<Path, LogDirectory> usable,
             LogConfig logConfig,
@@ -227,7 +229,8 @@ final class BrokerRole implements AutoCloseable {
                 runnable -> new Thread(runnable, "braid-recovery").start());
         ShardTotals totals = new ShardTotals(shards);
         totals.bind(metrics.gauges());
-        shards.partitionBudget().limitTo(MemoryKeys.heapShare(config.values(), MemoryKeys.PARTITION_HEAP_PERCENT));
+        shards.partitionBudget().limitTo(state.limit(StateMemory.Kind.PARTITIONS));
+        every(STATE_INTERVAL_MS, () -> shareStateMemory(state, totals));
         every(SPACE_INTERVAL_MS, this::pollDirectories);
         every(TOTALS_INTERVAL_MS, totals::refresh);
         every(TOTALS_INTERVAL_MS, () -> handlers.transactions().measure(System.currentTimeMillis()));
@@ -241,6 +244,19 @@ final class BrokerRole implements AutoCloseable {
         });
     }
 
+    /** Reports what each kind of state uses, and applies the limits that follow from that. */
+    private void shareStateMemory(StateMemory state, ShardTotals totals) {
+        SharedBudget sessions = handlers.clients().sessionHeap();
+        state.report(StateMemory.Kind.METADATA, metadata.image().footprint());
+        state.report(StateMemory.Kind.PARTITIONS, shards.partitionBudget().usedBytes());
+        state.report(StateMemory.Kind.PRODUCERS, totals.producerBytes());
+        state.report(StateMemory.Kind.COORDINATORS, handlers.coordinatorMemory().usedBytes());
+        state.report(StateMemory.Kind.FETCH_SESSIONS, sessions.used());
+        shards.partitionBudget().limitTo(state.limit(StateMemory.Kind.PARTITIONS));
+        handlers.coordinatorMemory().limitTo(state.limit(StateMemory.Kind.COORDINATORS));
+        sessions.limitTo(state.limit(StateMemory.Kind.FETCH_SESSIONS));
+    }
+
     /**
      * Opens the shards' logs and begins to recover them in the background.
      *
@@ -249,6 +265,7 @@ final class BrokerRole implements AutoCloseable {
      */
     static BrokerRole prepare(
             NodeConfig config,
+            StateMemory state,
             NodeSecurity security,
             Map<Path, LogDirectory> directories,
             LogConfig logConfig,
@@ -257,7 +274,7 @@ final class BrokerRole implements AutoCloseable {
             NodeMetrics metrics,
             NodeHandlers.Quorum quorum)
             throws IOException {
-        return new BrokerRole(config, security, directories, logConfig, ports, group, metrics, quorum);
+        return new BrokerRole(config, state, security, directories, logConfig, ports, group, metrics, quorum);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.braid.broker;
 
 import io.braid.broker.config.HostPort;
-import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.broker.config.TopicDefaultKeys;
@@ -55,6 +54,7 @@ final class ControllerRole implements AutoCloseable {
      */
     static ControllerRole start(
             NodeConfig config,
+            StateMemory state,
             ClusterTls tls,
             Path directory,
             EventLoopGroup group,
@@ -67,7 +67,7 @@ final class ControllerRole implements AutoCloseable {
                 new QuorumController.Settings(
                         raft(config, directory),
                         tls.secured(ServerConfig.of("CONTROLLER", at.host(), at.port())),
-                        service(config),
+                        service(config, state),
                         Duration.ofSeconds(READY_TIMEOUT_S),
                         tls.options()),
                 group,
@@ -124,7 +124,7 @@ final class ControllerRole implements AutoCloseable {
                 .toList();
     }
 
-    private static ControllerConfig service(NodeConfig config) {
+    private static ControllerConfig service(NodeConfig config, StateMemory state) {
         NodeConfig.Quorum quorum = config.quorum();
         LivenessConfig defaults = LivenessConfig.DEFAULT;
         return new ControllerConfig(
@@ -137,7 +137,7 @@ final class ControllerRole implements AutoCloseable {
                 named(quorum),
                 newTopics(config),
                 Optional.of(Uuid.randomUuid().toString()),
-                MemoryKeys.heapShare(config.values(), MemoryKeys.METADATA_HEAP_PERCENT));
+                () -> state.limit(StateMemory.Kind.METADATA));
     }
 
     private static NewTopicDefaults newTopics(NodeConfig config) {

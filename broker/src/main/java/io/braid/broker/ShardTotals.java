@@ -13,6 +13,7 @@ final class ShardTotals {
     private final AtomicLong logBytes = new AtomicLong();
     private final AtomicLong partitions = new AtomicLong();
     private final AtomicLong tableBytes = new AtomicLong();
+    private final AtomicLong producerBytes = new AtomicLong();
     private final AtomicLong openTransactions = new AtomicLong();
     private final AtomicLong heldBack = new AtomicLong();
 
@@ -38,6 +39,11 @@ final class ShardTotals {
         return most[0];
     }
 
+    /** The heap of the producers' sequence numbers, as of the last refresh. */
+    long producerBytes() {
+        return producerBytes.get();
+    }
+
     /** Asks every shard; the sums are there a moment later. */
     void refresh() {
         shards.total(log -> log.sizeBytes(), logBytes::set);
@@ -46,6 +52,7 @@ final class ShardTotals {
             shards.partitionBudget().counted(count);
         });
         shards.total(log -> log.partitions().heapBytes() + log.producers().heapBytes(), tableBytes::set);
+        shards.total(log -> log.producers().heapBytes(), producerBytes::set);
         shards.total(log -> log.transactions().openCount(), openTransactions::set);
         shards.fold(ShardTotals::heldBack, Math::max, heldBack::set);
     }

@@ -5,6 +5,7 @@ import io.braid.image.Footprint;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -21,10 +22,10 @@ public final class MetadataBudget {
 
     private static final byte GROUP_RESOURCE = 32;
 
-    private final long maxBytes;
+    private final LongSupplier maxBytes;
     private final AtomicLong proposedBytes = new AtomicLong();
 
-    public MetadataBudget(long maxBytes) {
+    public MetadataBudget(LongSupplier maxBytes) {
         this.maxBytes = maxBytes;
     }
 
@@ -32,17 +33,18 @@ public final class MetadataBudget {
     public CompletableFuture<CommandResult> admit(
             Proposal proposal, MetadataState state, Supplier<CompletableFuture<CommandResult>> propose) {
         Command command = proposal.command();
-        long limit = isOfTenant(command) ? (long) (maxBytes * TENANT_SHARE) : maxBytes;
+        long limit = (long) (maxBytes.getAsLong() * (isOfTenant(command) ? TENANT_SHARE : 1));
         long used = state.image().footprint() + proposedBytes.get();
         long estimate = estimate(command);
         // Deciding a command twice is only worth it near the limit.
         long growth = estimate == 0 || used + estimate <= limit ? estimate : Math.max(0, growth(proposal, state));
         if (growth > 0 && used + growth > limit) {
-            return CompletableFuture.completedFuture(CommandResult.failed(
-                    Errors.POLICY_VIOLATION,
-                    "the cluster's metadata uses " + used + " bytes, and " + growth + " more would exceed the limit of "
-                            + limit + " bytes (" + SETTING
-                            + "); delete topics, configs or ACLs, or increase the heap of all nodes"));
+            return CompletableFuture.completedFuture(
+                    CommandResult.failed(
+                            Errors.POLICY_VIOLATION,
+                            "the cluster's metadata uses " + used + " bytes, and " + growth
+                                    + " more would exceed the limit of " + limit + " bytes (" + SETTING
+                                    + " or state.max.heap.percent); delete topics, configs or ACLs, or increase the heap of all nodes"));
         }
         proposedBytes.addAndGet(growth);
         return propose.get().whenComplete((result, failure) -> proposedBytes.addAndGet(-growth));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * What a controller does beside answering.
@@ -15,7 +16,7 @@ import java.util.Optional;
  * @param controllers those that the configuration names, for the first leader to write down; empty for one that is alone
  * @param newTopics for what brokers leave open in topics to be created
  * @param newClusterId the id of the cluster that the first leader makes; empty if somebody else makes it
- * @param maxMetadataBytes the heap that topics, configs and ACLs may use
+ * @param maxMetadataBytes the heap that topics, configs and ACLs may use now
  */
 public record ControllerConfig(
         LivenessConfig liveness,
@@ -23,7 +24,7 @@ public record ControllerConfig(
         List<ControllerImage> controllers,
         NewTopicDefaults newTopics,
         Optional<String> newClusterId,
-        long maxMetadataBytes) {
+        LongSupplier maxMetadataBytes) {
     public ControllerConfig {
         Objects.requireNonNull(liveness);
         Objects.requireNonNull(balanceInterval);
@@ -35,6 +36,6 @@ public record ControllerConfig(
     /** Answers, and does nothing of its own accord but to fence. */
     public static ControllerConfig of(LivenessConfig liveness) {
         return new ControllerConfig(
-                liveness, Duration.ZERO, List.of(), NewTopicDefaults.NONE, Optional.empty(), Long.MAX_VALUE);
+                liveness, Duration.ZERO, List.of(), NewTopicDefaults.NONE, Optional.empty(), () -> Long.MAX_VALUE);
     }
 }

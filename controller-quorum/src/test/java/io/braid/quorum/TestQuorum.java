@@ -136,7 +136,7 @@ final class TestQuorum implements AutoCloseable {
                                 controllers,
                                 NEW_TOPICS,
                                 Optional.of("test"),
-                                Long.MAX_VALUE),
+                                () -> Long.MAX_VALUE),
                         bootstrapTimeout,
                         ConnectOptions.DEFAULT),
                 group,

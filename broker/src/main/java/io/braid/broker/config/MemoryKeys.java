@@ -56,11 +56,18 @@ public final class MemoryKeys {
             "% of the heap",
             "Sequence numbers of producers in one pool of shards, at 42 bytes per producer and partition. Each shard gets an equal"
                     + " part, at least 1 MiB. If producer.state.max.bytes is set, it applies instead.");
+    public static final ConfigKey<Integer> STATE_HEAP_PERCENT = key(
+            "state.max.heap.percent",
+            integer(1, 100),
+            "70",
+            "% of the heap",
+            "Metadata, partitions, producers, coordinator state and fetch sessions together. The limit of each shrinks to what the"
+                    + " others leave, but not below a tenth of its own setting.");
 
     private MemoryKeys() {}
 
     /** Converts a percentage of this JVM's heap to bytes. */
-    public static long heapShare(ConfigValues values, ConfigKey<Integer> percent) {
+    private static long heapShare(ConfigValues values, ConfigKey<Integer> percent) {
         return Runtime.getRuntime().maxMemory() / 100 * values.get(percent);
     }
 
@@ -87,6 +94,7 @@ public final class MemoryKeys {
                 FETCH_SESSION_HEAP_PERCENT,
                 METADATA_HEAP_PERCENT,
                 PARTITION_HEAP_PERCENT,
-                PRODUCER_HEAP_PERCENT);
+                PRODUCER_HEAP_PERCENT,
+                STATE_HEAP_PERCENT);
     }
 }

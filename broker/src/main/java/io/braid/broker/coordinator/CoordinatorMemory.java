@@ -58,6 +58,7 @@ public final class CoordinatorMemory {
     }
 
     private final long budget;
+    private volatile long available;
     private final long ceiling;
     private final boolean limitsAnonymous;
     private final Map<String, Share> shares = new ConcurrentHashMap<>();
@@ -74,6 +75,7 @@ public final class CoordinatorMemory {
     /** @param limitsAnonymous false if the cluster has no authorizer, where ANONYMOUS stands for all clients */
     public CoordinatorMemory(long budgetBytes, long ceilingBytes, boolean limitsAnonymous) {
         this.budget = budgetBytes;
+        this.available = budgetBytes;
         this.ceiling = Math.max(budgetBytes, ceilingBytes);
         this.limitsAnonymous = limitsAnonymous;
     }
@@ -98,6 +100,11 @@ public final class CoordinatorMemory {
 
     public long budgetBytes() {
         return budget;
+    }
+
+    /** Lowers the limit for new state while other state of the node needs the heap, or restores it. */
+    public void limitTo(long bytes) {
+        available = Math.min(budget, bytes);
     }
 
     public long ceilingBytes() {
@@ -131,7 +138,7 @@ public final class CoordinatorMemory {
             shares.clear();
         }
         boolean exempt = !limitsAnonymous && user.equals(ANONYMOUS);
-        return used + bytes <= (exempt ? budget : reserveStart());
+        return used + bytes <= (exempt ? available : reserveStart());
     }
 
     /** Returns whether growth that is not free fits both the node's limit and the user's allowance. */
@@ -140,7 +147,7 @@ public final class CoordinatorMemory {
         long charged = bytes + (share == null ? 0 : share.bytes.get());
         long allowance = budget * ALLOWANCE_PERCENT / 100;
         return growth == Growth.NEW
-                ? active.get() + bytes <= budget && charged <= allowance
+                ? active.get() + bytes <= available && charged <= allowance
                 : active.get() + bytes <= ceiling && charged <= 2 * allowance;
     }
 
@@ -168,13 +175,14 @@ public final class CoordinatorMemory {
                     user,
                     bytes,
                     active.get(),
-                    budget,
+                    available,
                     count,
                     CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name());
         }
     }
 
     private long reserveStart() {
-        return budget - budget * RESERVE_PERCENT / 100;
+        long limit = available;
+        return limit - limit * RESERVE_PERCENT / 100;
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -223,6 +224,48 @@ class MetadataLimitsTest {
                         .mapToInt(state -> state.activeProducers().size())
                         .sum())
                 .isBetween(55_000, 65_000);
+    }
+
+    @Test
+    @Limit(
+            kind = STATE,
+            of = "All state together: metadata, partitions, producers, coordinators and fetch sessions",
+            setting = "state.max.heap.percent",
+            error = "the error of the kind of state that would grow")
+    void oneKindOfStateShrinksTheLimitOfAnother(@TempDir Path other) throws Exception {
+        int second = ThreeNodes.freePort();
+        try (NodeProcess small = NodeProcess.startWithHeap(
+                        "256m",
+                        other,
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:" + second,
+                        "state.max.heap.percent",
+                        "1",
+                        "metadata.max.heap.percent",
+                        "1",
+                        "shards.per.pool",
+                        "1");
+                Admin client = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + second));
+                RawConnection connection = new RawConnection(second)) {
+            client.createTopics(List.of(topic("wide", 30_000))).all().get();
+            awaitWrite(connection, "wide");
+            write(connection, "wide", 0, 30_000); // 3 MB; alone, the 2,000 topics below would fit
+            List<NewTopic> more = IntStream.range(0, 2_000)
+                    .mapToObj(i -> topic("more-" + i, 1))
+                    .toList();
+            Throwable failure;
+            do { // until the broker has counted the partitions
+                failure = catchThrowable(() -> client.createTopics(more, new CreateTopicsOptions().validateOnly(true))
+                        .all()
+                        .get());
+            } while (failure == null);
+
+            assertThat(failure)
+                    .hasCauseInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining("state.max.heap.percent");
+            assertThat(write(connection, "wide", 0, 1).get(0).errorCode()).isZero();
+            assertThat(small.isAlive()).isTrue();
+        }
     }
 
     private static String replicas(int broker) {

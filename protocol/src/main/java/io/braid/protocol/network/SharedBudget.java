@@ -26,7 +26,7 @@ public final class SharedBudget {
     private static final int MIN_USERS_KEPT = 256;
 
     private final String setting;
-    private final long capacity;
+    private volatile long capacity;
     private final boolean perUser;
 
     // Guarded by this. Users who hold nothing are removed lazily, so that a request allocates no entry.
@@ -47,6 +47,11 @@ public final class SharedBudget {
 
     public String setting() {
         return setting;
+    }
+
+    /** Changes the capacity of a limited budget. Users keep what they hold. */
+    public void limitTo(long newCapacity) {
+        capacity = newCapacity;
     }
 
     boolean isUnlimited() {

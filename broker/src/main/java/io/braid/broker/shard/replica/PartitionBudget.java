@@ -7,9 +7,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * batch for a partition is checked; recovery and replication never are. Thread-safe.
  */
 public final class PartitionBudget {
-    /** The name of the setting, for error messages. */
-    public static final String SETTING = "partition.state.max.heap.percent";
-
     /** A partition's row, its hash table entries and its entry in the active index. */
     private static final int PARTITION_BYTES = 100;
 
@@ -18,6 +15,10 @@ public final class PartitionBudget {
 
     public void limitTo(long bytes) {
         maxPartitions = bytes / PARTITION_BYTES;
+    }
+
+    public long usedBytes() {
+        return partitions.get() * PARTITION_BYTES;
     }
 
     /** Replaces the running count, which misses replicated and deleted partitions, by a count of all shards. */
@@ -31,7 +32,8 @@ public final class PartitionBudget {
     }
 
     String rejection() {
-        return "this broker has reached its limit of " + maxPartitions + " partitions with data (" + SETTING
-                + "); delete topics, add brokers, or increase the heap";
+        return "this broker has reached its limit of " + maxPartitions
+                + " partitions with data (partition.state.max.heap.percent or"
+                + " state.max.heap.percent); delete topics, add brokers, or increase the heap";
     }
 }

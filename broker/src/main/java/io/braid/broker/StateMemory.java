@@ -1,0 +1,56 @@
+package io.braid.broker;
+
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.MemoryKeys;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Limits the sum of all state that clients make a node keep. Each kind has a budget of its own, which shrinks when the other
+ * kinds leave less than that. Thread-safe.
+ */
+final class StateMemory {
+    /** Each kind keeps this part of its own budget, so that one kind cannot block the others entirely. */
+    private static final double GUARANTEED = 0.1;
+
+    /** The kinds of state. */
+    enum Kind {
+        METADATA,
+        PARTITIONS,
+        /** Only counted: shards evict producers at a fixed limit. */
+        PRODUCERS,
+        COORDINATORS,
+        FETCH_SESSIONS
+    }
+
+    private final long total;
+    private final Map<Kind, Long> budgets = new EnumMap<>(Kind.class);
+    private final Map<Kind, Long> used = new ConcurrentHashMap<>();
+
+    StateMemory(ConfigValues values, long heapBytes) {
+        long percent = heapBytes / 100;
+        total = percent * values.get(MemoryKeys.STATE_HEAP_PERCENT);
+        budgets.put(Kind.METADATA, percent * values.get(MemoryKeys.METADATA_HEAP_PERCENT));
+        budgets.put(Kind.PARTITIONS, percent * values.get(MemoryKeys.PARTITION_HEAP_PERCENT));
+        budgets.put(Kind.PRODUCERS, percent * values.get(MemoryKeys.PRODUCER_HEAP_PERCENT));
+        budgets.put(Kind.COORDINATORS, percent * values.get(CoordinatorKeys.STATE_MAX_HEAP_PERCENT));
+        budgets.put(Kind.FETCH_SESSIONS, percent * values.get(MemoryKeys.FETCH_SESSION_HEAP_PERCENT));
+    }
+
+    /** Records how many bytes a kind uses now. */
+    void report(Kind kind, long bytes) {
+        used.put(kind, bytes);
+    }
+
+    /** Returns how many bytes a kind may use, given the last reports of the others. */
+    long limit(Kind kind) {
+        long left = total;
+        for (Map.Entry<Kind, Long> other : used.entrySet()) {
+            left -= other.getKey() == kind ? 0 : other.getValue();
+        }
+        long own = budgets.get(kind);
+        return Math.min(own, Math.max(left, (long) (own * GUARANTEED)));
+    }
+}
