@@ -86,6 +86,8 @@ class LoginLimitsTest {
                 Integer.toString(RECEIVE_SIZE),
                 "connection.failed.authentication.delay.ms",
                 "1"));
+        // With the default, unauthenticated requests would wait for memory before they fill the queue of logins.
+        settings.addAll(List.of("request.heap.percent", "60"));
         node = NodeProcess.startWithHeap("256m", data.resolve("node"), settings.toArray(String[]::new));
         keys.publish(signer.keySet()); // the node has started while the server was failing
         assertThat(logIn(OAUTH, bearer(signer.make("braid", 10))).errorCode()).isZero();

@@ -202,7 +202,11 @@ class NodeTest {
 
     @Test
     void portOfClientsIsTakenAtOnceAndOpenOnlyWhenTheNodeAnswers() throws Exception {
-        int clients = freePort();
+        int clients;
+        // Not freePort(): a port in TIME_WAIT cannot be reserved exclusively.
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            clients = free.getLocalPort();
+        }
         int brokers = freePort();
         Thread start = new Thread(() -> assertThatThrownBy(() -> TestNode.start(
                         data,
