@@ -10,6 +10,8 @@ import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.TestCoordinatorMemory;
 import io.braid.broker.group.GroupCensus;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
@@ -57,6 +59,7 @@ class LiveMetricsTest {
             Map.entry(Uuid.class, Uuid.ONE_UUID),
             Map.entry(ApiKeys.class, ApiKeys.PRODUCE),
             Map.entry(Errors.class, Errors.CORRUPT_MESSAGE),
+            Map.entry(CoordinatorMemory.class, TestCoordinatorMemory.exhausted()),
             Map.entry(Collection.class, List.of()),
             Map.entry(Function.class, (Function<Uuid, Optional<String>>) id -> Optional.of("topic")),
             Map.entry(
