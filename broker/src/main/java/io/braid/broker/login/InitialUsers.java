@@ -27,7 +27,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  * Immutable.
  */
 public final class InitialUsers {
-    private static final Pattern CREDENTIAL = Pattern.compile("\\s*,?\\s*(SCRAM-SHA-\\d+)=\\[([^]]*)]");
+    private static final Pattern CREDENTIAL = Pattern.compile("\\s*+,?+\\s*+(SCRAM-SHA-\\d+)=\\[([^]]*)]");
     private static final Pattern OPTIONS = Pattern.compile("(?:iterations=(\\d+),)?password=(.+)");
     private static final int ITERATIONS = 4096;
 
@@ -74,7 +74,7 @@ public final class InitialUsers {
         Map<ScramMechanism, Optional<ScramCredential>> credentials = new HashMap<>();
         Matcher next = CREDENTIAL.matcher(text);
         int end = 0;
-        while (next.find() && next.start() == end) {
+        while (next.region(end, text.length()).lookingAt()) {
             ScramMechanism mechanism = ScramMechanism.forMechanismName(next.group(1));
             if (mechanism == null) {
                 break;

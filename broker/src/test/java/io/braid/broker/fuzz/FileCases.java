@@ -1,6 +1,7 @@
 package io.braid.broker.fuzz;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.ConfigKey;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.opentest4j.AssertionFailedError;
 
 /**
  * Parses generated configuration, PEM and user files in the fuzzer's own process, as a starting node does. A bad file must cause a
@@ -175,15 +177,22 @@ final class FileCases {
         return Files.write(directory.resolve(name), bytes);
     }
 
+    /** Rethrows whatever the parser throws. */
+    private static void parseInTime(Parser parser) throws IOException, ConfigException {
+        assertTimeoutPreemptively(Duration.ofSeconds(90), parser::parse);
+    }
+
     private void check(String target, Parser parser) {
         boolean accepted = false;
         try {
-            parser.parse();
+            parseInTime(parser);
             accepted = true;
         } catch (IOException | ConfigException e) {
             if (e.getMessage() == null || e.getMessage().isBlank()) {
                 findings.add(target + " rejected without a message", e);
             }
+        } catch (AssertionFailedError e) {
+            findings.add(target + " was not parsed in time", e);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             findings.add(target + " caused an unexpected exception", e);
         }

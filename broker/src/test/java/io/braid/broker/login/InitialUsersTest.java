@@ -12,6 +12,7 @@ import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,13 @@ class InitialUsersTest {
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("sasl.initial.users.file=" + directory.resolve("users") + ": " + problem);
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // backtracking would take days
+    void aLongRunOfSpacesIsRejected() {
+        assertThatThrownBy(() -> read("alice=," + " ".repeat(200_000) + "x"))
+                .hasMessageContaining("the line of alice must be");
     }
 
     @Test
