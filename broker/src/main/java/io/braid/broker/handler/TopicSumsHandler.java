@@ -118,7 +118,7 @@ final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest, Topic
                 }
                 int count = topic.get().partitionCount();
                 int last = name.equals(end.topic()) ? Math.min(end.partition(), count) : count;
-                int to = request.stored() ? Math.min(last, from + room) : last;
+                int to = request.stored() ? (int) Math.min(last, (long) from + room) : last;
                 count(topic.get(), from, Math.max(from, to));
                 if (to < last) {
                     return new TopicPlace(name, to);

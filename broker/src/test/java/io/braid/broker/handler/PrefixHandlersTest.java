@@ -139,6 +139,16 @@ class PrefixHandlersTest {
     }
 
     @Test
+    void aCursorBeyondTheLastPartitionDoesNotOverflow() {
+        create(1, List.of("a"));
+        TopicPlace beyond = new TopicPlace("a", Integer.MAX_VALUE);
+
+        assertThat(sums(new TopicSumsRequest("", "", true, beyond, TopicPlace.START))
+                        .next())
+                .isEqualTo(TopicPlace.START);
+    }
+
+    @Test
     void stretchesOfALargeTopicMakeTheWhole() {
         create(2 * TopicSumsHandler.MAX_PARTITIONS + 7, List.of("large"));
         create(1, List.of("small"));
