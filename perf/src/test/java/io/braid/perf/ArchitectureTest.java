@@ -22,7 +22,11 @@ class ArchitectureTest {
             .resideInAPackage("io.braid.perf..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.braid..")
-                    .and(resideOutsideOfPackages("io.braid.perf..", "io.braid.client..", "io.braid.protocol.json..")));
+                    .and(resideOutsideOfPackages(
+                            "io.braid.perf..",
+                            "io.braid.client..",
+                            "io.braid.protocol.json..",
+                            "io.braid.protocol.text..")));
 
     @ArchTest
     static final ArchRule toolsDoNotKnowEachOther = SlicesRuleDefinition.slices()
