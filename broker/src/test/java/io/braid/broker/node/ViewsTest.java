@@ -88,7 +88,8 @@ class ViewsTest {
     }
 
     private static void createTopic(String name, int partitions) throws Exception {
-        create(new NewTopic(name, Optional.of(partitions), Optional.empty()));
+        // Some tests write timestamps of 1970, which retention would delete at its next check.
+        create(new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(Map.of("retention.ms", "-1")));
     }
 
     private static long send(String topic, int partition, String value) throws Exception {
