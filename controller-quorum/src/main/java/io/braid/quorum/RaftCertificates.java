@@ -119,6 +119,8 @@ final class RaftCertificates {
             return managers(pem.keystore(), pem.truststore());
         } catch (KafkaException | GeneralSecurityException e) {
             throw new IOException("TLS for Raft with " + files + ": " + e.getMessage(), e);
+        } catch (StackOverflowError e) { // in a regular expression of Kafka's parser
+            throw new IOException("TLS for Raft with " + files + ": a PEM block has too many header lines");
         }
     }
 

@@ -88,21 +88,24 @@ public final class InitialUsers {
         return credentials;
     }
 
+    private static void requireIterations(ScramMechanism mechanism, int iterations) {
+        if (iterations < mechanism.minIterations() || iterations > mechanism.maxIterations()) {
+            throw new IllegalArgumentException("iterations");
+        }
+    }
+
     private static ScramCredential credential(String file, String user, ScramMechanism mechanism, String options)
             throws IOException {
         Matcher password = OPTIONS.matcher(options);
         try {
-            ScramCredential credential = password.matches()
-                    ? new ScramFormatter(mechanism)
-                            .generateCredential(
-                                    password.group(2),
-                                    password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1)))
-                    : ScramCredentialUtils.credentialFromString(options);
-            if (credential.iterations() < mechanism.minIterations()
-                    || credential.iterations() > mechanism.maxIterations()) {
-                throw new IllegalArgumentException("iterations");
+            if (password.matches()) {
+                int iterations = password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1));
+                requireIterations(mechanism, iterations); // before hashing, whose time grows with them
+                return new ScramFormatter(mechanism).generateCredential(password.group(2), iterations);
             }
-            return credential;
+            ScramCredential stored = ScramCredentialUtils.credentialFromString(options);
+            requireIterations(mechanism, stored.iterations());
+            return stored;
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw problem(
                     file,

@@ -130,6 +130,8 @@ final class StoredKeys {
                         "does not open " + (ofStore ? config.get(locationOf(source)) : "the private key"));
             }
             throw problem(config, source, reason(e));
+        } catch (StackOverflowError e) { // in a regular expression of Kafka's parser
+            throw problem(config, source, "has too many header lines in a PEM block");
         }
     }
 

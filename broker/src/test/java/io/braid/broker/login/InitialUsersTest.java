@@ -57,6 +57,7 @@ class InitialUsersTest {
                 "alice=SCRAM-SHA-1=[password=x]                 | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
                 "alice=SCRAM-SHA-256=[password=x] and           | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
                 "alice=SCRAM-SHA-256=[secret]                   | the credential of alice must be [password=...]",
+                "alice=SCRAM-SHA-256=[iterations=2147483647,password=x] | the credential of alice must be [password=...]",
                 "alice=SCRAM-SHA-256=[iterations=7,password=x]  | the credential of alice must be [password=...]",
             })
     void aFileThatCannotBeUsedIsNamedWithTheLine(String text, String problem) {

@@ -106,6 +106,18 @@ class TlsProfileTest {
     }
 
     @Test
+    void aKeyFileThatOverflowsTheParserIsReported() throws Exception {
+        Identity node = stores.identity("node");
+        Path key = Files.writeString(
+                directory.resolve("node.key"), node.keyPem().stripTrailing() + "\n" + "\t".repeat(500_000));
+        Path certificate = Files.writeString(directory.resolve("node.pem"), node.certificatePem());
+
+        assertThatThrownBy(() -> MutualTls.of(key, certificate, stores.authority()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("too much whitespace");
+    }
+
+    @Test
     void boringSslIsUsedWhereItHonorsTheSettings() throws Exception {
         assumeTrue(OpenSsl.isAvailable());
 

@@ -54,6 +54,9 @@ public record MutualTls(SslContext server, SslContext client) {
         } catch (IOException | CertificateException | RuntimeException e) {
             throw new IOException(
                     "TLS with " + key + ", " + certificate + " and " + authority + ": " + e.getMessage(), e);
+        } catch (StackOverflowError e) { // in a regular expression of Netty's parser
+            throw new IOException("TLS with " + key + ", " + certificate + " and " + authority
+                    + ": a file has too much whitespace around a PEM block");
         }
     }
 
