@@ -19,8 +19,8 @@ record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignme
                         config.assignmentIntervalMs().applyAsInt(image)));
     }
 
-    /** Values were checked when they were set. */
+    /** Values were checked when they were set, but are stored with any surrounding whitespace. */
     private static int number(String value, int otherwise) {
-        return value == null ? otherwise : Integer.parseInt(value);
+        return value == null ? otherwise : Integer.parseInt(value.trim());
     }
 }

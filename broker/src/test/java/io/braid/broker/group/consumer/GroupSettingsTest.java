@@ -1,0 +1,23 @@
+package io.braid.broker.group.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class GroupSettingsTest {
+
+    @Test
+    void whitespaceAroundAStoredValueIsIgnored() {
+        Configs configs = Configs.of(Map.of("consumer.session.timeout.ms", " 50000\t"));
+        ClusterImage image =
+                ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.ConfigsChanged((byte) 32, "group", configs)));
+
+        assertThat(GroupSettings.of(image, "group", ConsumerGroupConfig.DEFAULT).sessionTimeoutMs())
+                .isEqualTo(50_000);
+    }
+}
