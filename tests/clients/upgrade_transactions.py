@@ -69,6 +69,19 @@ def read(consumer: Consumer, topic: str, count: int) -> list[int]:
     return sorted(numbers)
 
 
+def committed_offset(consumer: Consumer, topic: str) -> int:
+    """Retries while the coordinator moves: an idle consumer learns of a move only from a failed request."""
+    moving = (KafkaError.NOT_COORDINATOR, KafkaError.COORDINATOR_NOT_AVAILABLE, KafkaError.COORDINATOR_LOAD_IN_PROGRESS)
+    deadline = time.monotonic() + TIMEOUT_S
+    while True:
+        try:
+            return int(consumer.committed([TopicPartition(topic, 0)], TIMEOUT_S)[0].offset)
+        except KafkaException as e:
+            if e.args[0].code() not in moving or time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
+
+
 def main(bootstrap: str, topic: str, view: str, stop_file: str) -> None:
     common = {"bootstrap.servers": bootstrap, "reconnect.backoff.max.ms": 500}
     producer = Producer({**common, "transactional.id": "upgrade"})
@@ -79,7 +92,7 @@ def main(bootstrap: str, topic: str, view: str, stop_file: str) -> None:
     for name in (topic, view):
         found = read(consumer, name, len(expected))
         assert found == expected, f"{name} has {len(found)} of {len(expected)} records: {set(found) ^ set(expected)}"
-    offset = consumer.committed([TopicPartition(topic, 0)], TIMEOUT_S)[0].offset
+    offset = committed_offset(consumer, topic)
     assert offset == committed[-1], f"the group's offset is {offset}, not {committed[-1]}"
     consumer.close()
     print(f"ok: {len(committed)} transactions during the upgrade")
