@@ -13,7 +13,7 @@ COPY deploy/docker/ready /opt/braid/bin/ready
 # The archive of classes, made by a run that does what a node does: it halves the start.
 RUN BRAID_CDS=now /opt/braid/bin/braid version && ls /opt/braid/cds/braid-* && ln -s /opt/braid/bin/braid /usr/local/bin/braid
 
-# Defaults for a single node. A configuration file, KAFKA_<KEY> and BRAID_<KEY> all override them (docs/configuration.md).
+# Defaults for a single node. A configuration file, KAFKA_<KEY> and BRAID_<KEY> all override them (docs/reference/configuration.md).
 # BRAID_HEAP and BRAID_JVM_OPTS configure the JVM.
 ENV BRAID_FALLBACK_LOG_DIRS=/var/lib/braid \
     BRAID_FALLBACK_LISTENERS=PLAINTEXT://0.0.0.0:9092 \

@@ -5,7 +5,7 @@
 # braid-1:9092,braid-2:9092,braid-3:9092. Metrics and probes: 127.0.0.1:19644, 29644, 39644.
 # With Prometheus (127.0.0.1:9090) and Grafana (127.0.0.1:3000):
 #   docker compose --profile monitoring up -d
-# docs/operations.md says more.
+# docs/guides/deploy.md says more.
 
 x-node: &node
   image: ${BRAID_IMAGE:-braid:latest}

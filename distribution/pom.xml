@@ -9,7 +9,7 @@
   <artifactId>braid-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Braid :: distribution</name>
-  <description>A release: target/braid-VERSION.tar.gz, which runs wherever it is unpacked (docs/install.md)</description>
+  <description>A release: target/braid-VERSION.tar.gz, which runs wherever it is unpacked (docs/guides/install.md)</description>
 
   <properties>
     <!-- The archive is for installing by hand; the modules are what a repository gets. -->

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs a release as docs/install.md says, but below a directory of its own, and upgrades it: tests/install.sh [ARCHIVE]
+# Installs a release as docs/guides/install.md says, but below a directory of its own, and upgrades it: tests/install.sh [ARCHIVE]
 # Without ARCHIVE it is built. As root, the node runs as the user nobody. MVN: the command that builds.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -24,7 +24,7 @@ tar -xzf "$archive" -C "$work/opt"
 ln -s "$name" "$work/opt/braid"
 ln -s "$work/opt/braid/bin/braid" "$work/bin/braid"
 home=$work/opt/braid
-for part in bin/braid conf/node.properties systemd/braid.service docs/install.md README.md; do
+for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md; do
   [ -f "$home/$part" ] || fail "no $part"
 done
 python3 - "$home/docs" << 'PYTHON' || fail "pages whose links lead nowhere"

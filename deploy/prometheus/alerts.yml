@@ -1,4 +1,4 @@
-# What an operator is called for. Each alert has its page in docs/operations.md; tests/monitoring/run.sh checks the rules.
+# What an operator is called for. Each alert has its page in docs/guides/troubleshoot.md; tests/monitoring/run.sh checks the rules.
 groups:
   - name: braid-cluster
     rules:
@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.instance }} does not answer.'
-          runbook: docs/operations.md#braidnodedown
+          runbook: docs/guides/troubleshoot.md#braidnodedown
 
       - alert: BraidShardsOffline
         expr: max(braid_cluster_shards_offline) > 0
@@ -18,7 +18,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} shards have no leader: their partitions take no writes and no reads.'
-          runbook: docs/operations.md#braidshardsoffline
+          runbook: docs/guides/troubleshoot.md#braidshardsoffline
 
       - alert: BraidShardsUnderReplicated
         expr: max(braid_cluster_shards_underreplicated) > 0
@@ -27,7 +27,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value }} shards have fewer replicas in sync than they should.'
-          runbook: docs/operations.md#braidshardsunderreplicated
+          runbook: docs/guides/troubleshoot.md#braidshardsunderreplicated
 
       - alert: BraidNoControllerLeader
         expr: max(braid_quorum_leader) < 0
@@ -36,7 +36,7 @@ groups:
           severity: critical
         annotations:
           summary: 'No controller leads: data flows on, but nothing can be created and no leader changes.'
-          runbook: docs/operations.md#braidnocontrollerleader
+          runbook: docs/guides/troubleshoot.md#braidnocontrollerleader
 
       - alert: BraidBrokerFenced
         expr: max(braid_cluster_brokers_fenced) > 0
@@ -45,7 +45,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value }} registered brokers are down or not ready.'
-          runbook: docs/operations.md#braidbrokerfenced
+          runbook: docs/guides/troubleshoot.md#braidbrokerfenced
 
       - alert: BraidMetadataBehind
         expr: (scalar(max(braid_metadata_version)) - braid_metadata_version{job="braid"}) > 100
@@ -54,7 +54,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} is {{ $value }} changes of the metadata behind.'
-          runbook: docs/operations.md#braidmetadatabehind
+          runbook: docs/guides/troubleshoot.md#braidmetadatabehind
 
   - name: braid-clients
     rules:
@@ -65,7 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Group {{ $labels.group }} is {{ $value }} records behind in {{ $labels.topic }}, and falls further behind.'
-          runbook: docs/operations.md#braidgrouplaggrows
+          runbook: docs/guides/troubleshoot.md#braidgrouplaggrows
 
       - alert: BraidPrefixNearlyFull
         expr: max by (holder, quota) (braid_quota_use{quota=~"topics|partitions|stored_bytes"} / braid_quota_limit) > 0.9
@@ -74,7 +74,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.holder }} has {{ $value | humanizePercentage }} of the {{ $labels.quota }} that it may have.'
-          runbook: docs/operations.md#braidprefixnearlyfull
+          runbook: docs/guides/troubleshoot.md#braidprefixnearlyfull
 
       - alert: BraidInternalErrors
         expr: sum by (instance, api) (rate(braid_request_errors_total{error="UNKNOWN_SERVER_ERROR"}[5m])) > 0
@@ -83,7 +83,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} answers {{ $labels.api }} with UNKNOWN_SERVER_ERROR.'
-          runbook: docs/operations.md#braidinternalerrors
+          runbook: docs/guides/troubleshoot.md#braidinternalerrors
 
       - alert: BraidConnectionsRefused
         expr: sum by (instance) (rate(braid_connections_refused_total[5m])) > 0
@@ -92,7 +92,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} has as many connections as it may have.'
-          runbook: docs/operations.md#braidconnectionsrefused
+          runbook: docs/guides/troubleshoot.md#braidconnectionsrefused
 
   - name: braid-storage
     rules:
@@ -103,7 +103,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.instance }} takes no writes in {{ $value }} of its log directories.'
-          runbook: docs/operations.md#braidlogdirectoryreadonly
+          runbook: docs/guides/troubleshoot.md#braidlogdirectoryreadonly
 
       - alert: BraidDiskLow
         expr: braid_log_disk_free_bytes / braid_log_disk_size_bytes < 0.1
@@ -112,7 +112,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of {{ $labels.directory }} left.'
-          runbook: docs/operations.md#braiddisklow
+          runbook: docs/guides/troubleshoot.md#braiddisklow
 
       - alert: BraidDiskFillsUp
         expr: predict_linear(braid_log_disk_free_bytes[1h], 4 * 3600) < 0 and braid_log_disk_free_bytes / braid_log_disk_size_bytes < 0.4
@@ -121,7 +121,7 @@ groups:
           severity: warning
         annotations:
           summary: 'At the rate of the last hour {{ $labels.directory }} of {{ $labels.instance }} is full within four hours.'
-          runbook: docs/operations.md#braiddiskfillsup
+          runbook: docs/guides/troubleshoot.md#braiddiskfillsup
 
       - alert: BraidLogDamaged
         expr: increase(braid_log_damages_total[1h]) > 0
@@ -130,7 +130,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.instance }} found damage in entries that had been forced to disk.'
-          runbook: docs/operations.md#braidlogdamaged
+          runbook: docs/guides/troubleshoot.md#braidlogdamaged
 
       - alert: BraidUnsyncedTailLost
         expr: increase(braid_log_lost_bytes_total[1h]) > 0
@@ -139,7 +139,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} lost the end of a log in a power cut; it is copied from the other replicas.'
-          runbook: docs/operations.md#braidunsyncedtaillost
+          runbook: docs/guides/troubleshoot.md#braidunsyncedtaillost
 
       - alert: BraidFsyncSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(braid_log_fsync_seconds_bucket[5m]))) > 1
@@ -148,7 +148,7 @@ groups:
           severity: warning
         annotations:
           summary: 'One in a hundred forces of {{ $labels.instance }} takes more than {{ $value }} s.'
-          runbook: docs/operations.md#braidfsyncslow
+          runbook: docs/guides/troubleshoot.md#braidfsyncslow
 
       - alert: BraidDeadBytes
         expr: braid_log_dead_bytes / braid_log_size_bytes > 0.5 and braid_log_size_bytes > 10e9
@@ -157,7 +157,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value | humanizePercentage }} of the logs of {{ $labels.instance }} are dead, and rewriting does not take them out.'
-          runbook: docs/operations.md#braiddeadbytes
+          runbook: docs/guides/troubleshoot.md#braiddeadbytes
 
   - name: braid-process
     rules:
@@ -168,7 +168,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in pauses of the collector.'
-          runbook: docs/operations.md#braidcollectsgarbage
+          runbook: docs/guides/troubleshoot.md#braidcollectsgarbage
 
       - alert: BraidCoordinatorMemoryLow
         expr: braid_coordinator_state_bytes{job="braid"} / braid_coordinator_budget_bytes{job="braid"} > 0.7
@@ -177,7 +177,7 @@ groups:
           severity: warning
         annotations:
           summary: 'The coordinators of {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory budget.'
-          runbook: docs/operations.md#braidcoordinatormemorylow
+          runbook: docs/guides/troubleshoot.md#braidcoordinatormemorylow
 
       - alert: BraidCoordinatorNotLoaded
         expr: braid_coordinator_unloaded{job="braid"} > 0
@@ -186,7 +186,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} coordinator partitions of {{ $labels.instance }} do not fit in memory.'
-          runbook: docs/operations.md#braidcoordinatornotloaded
+          runbook: docs/guides/troubleshoot.md#braidcoordinatornotloaded
 
       - alert: BraidFilesRunOut
         expr: process_files_open_files{job="braid"} / process_files_max_files{job="braid"} > 0.8
@@ -195,4 +195,4 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors in use.'
-          runbook: docs/operations.md#braidfilesrunout
+          runbook: docs/guides/troubleshoot.md#braidfilesrunout

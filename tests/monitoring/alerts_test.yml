@@ -56,23 +56,23 @@ tests:
         alertname: BraidNodeDown
         exp_alerts:
           - exp_labels: {severity: critical, job: braid, instance: a}
-            exp_annotations: {summary: a does not answer., runbook: docs/operations.md#braidnodedown}
+            exp_annotations: {summary: a does not answer., runbook: docs/guides/troubleshoot.md#braidnodedown}
       - eval_time: 8m
         alertname: BraidShardsOffline
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: '7 shards have no leader: their partitions take no writes and no reads.', runbook: docs/operations.md#braidshardsoffline}
+            exp_annotations: {summary: '7 shards have no leader: their partitions take no writes and no reads.', runbook: docs/guides/troubleshoot.md#braidshardsoffline}
       - eval_time: 8m
         alertname: BraidNoControllerLeader
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: 'No controller leads: data flows on, but nothing can be created and no leader changes.', runbook: docs/operations.md#braidnocontrollerleader}
+            exp_annotations: {summary: 'No controller leads: data flows on, but nothing can be created and no leader changes.', runbook: docs/guides/troubleshoot.md#braidnocontrollerleader}
       - {eval_time: 9m, alertname: BraidShardsUnderReplicated, exp_alerts: []}
       - eval_time: 12m
         alertname: BraidShardsUnderReplicated
         exp_alerts:
           - exp_labels: {severity: warning}
-            exp_annotations: {summary: 40 shards have fewer replicas in sync than they should., runbook: docs/operations.md#braidshardsunderreplicated}
+            exp_annotations: {summary: 40 shards have fewer replicas in sync than they should., runbook: docs/guides/troubleshoot.md#braidshardsunderreplicated}
 
   - name: a group falls behind, a disk fills up
     interval: 1m
@@ -85,10 +85,10 @@ tests:
         alertname: BraidGroupLagGrows
         exp_alerts:
           - exp_labels: {severity: warning, group: g, topic: t}
-            exp_annotations: {summary: 'Group g is 24000 records behind in t, and falls further behind.', runbook: docs/operations.md#braidgrouplaggrows}
+            exp_annotations: {summary: 'Group g is 24000 records behind in t, and falls further behind.', runbook: docs/guides/troubleshoot.md#braidgrouplaggrows}
       - {eval_time: 1h, alertname: BraidDiskFillsUp, exp_alerts: []}
       - eval_time: 3h
         alertname: BraidDiskFillsUp
         exp_alerts:
           - exp_labels: {severity: warning, job: braid, instance: a, directory: /d}
-            exp_annotations: {summary: At the rate of the last hour /d of a is full within four hours., runbook: docs/operations.md#braiddiskfillsup}
+            exp_annotations: {summary: At the rate of the last hour /d of a is full within four hours., runbook: docs/guides/troubleshoot.md#braiddiskfillsup}

@@ -200,7 +200,8 @@ public final class BraidNode implements AutoCloseable {
         List<String> withoutEffect = config.values().withoutEffect();
         if (!withoutEffect.isEmpty()) {
             LOG.warn(
-                    "event=keys_without_effect keys=\"{}\" see=docs/configuration.md", String.join(" ", withoutEffect));
+                    "event=keys_without_effect keys=\"{}\" see=docs/reference/configuration.md",
+                    String.join(" ", withoutEffect));
         }
         NodeSecurity security = NodeSecurity.of(config, opened(new CertificateFiles(CertificateFiles.INTERVAL)));
         NodeMetrics metrics = opened(new NodeMetrics());

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 
-/** The arrows between the modules, and the purity of the parts that decide (docs/architecture.md). */
+/** The arrows between the modules, and the purity of the parts that decide (docs/internals/architecture.md). */
 @AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 

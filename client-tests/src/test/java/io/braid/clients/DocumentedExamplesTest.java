@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/clients.md compile, run, and stand there as they stand here. */
+/** The examples of docs/guides/clients.md compile, run, and stand there as they stand here. */
 class DocumentedExamplesTest {
     @TempDir
     Path directory;
@@ -154,7 +154,7 @@ class DocumentedExamplesTest {
         Path sources = Path.of("src/test/java/io/braid/clients");
         List<String> lines = new ArrayList<>(Files.readAllLines(sources.resolve("DocumentedExamplesTest.java")));
         lines.addAll(Files.readAllLines(sources.resolve("ExactlyOnceExample.java")));
-        String page = words(Files.readString(Path.of("../docs/clients.md")));
+        String page = words(Files.readString(Path.of("../docs/guides/clients.md")));
         List<String> example = new ArrayList<>();
         boolean inside = false;
         int examples = 0;

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class StartCommand implements Callable<Integer> {
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Properties file; its keys: docs/configuration.md.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Properties file; its keys: docs/reference/configuration.md.")
     private Path file;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets a key; wins over the file.")

@@ -39,7 +39,10 @@ final class TopicsCreateCommand implements Callable<Integer> {
             description = "Makes a view: a topic that shows all those whose names begin so.")
     private Optional<String> viewOf = Optional.empty();
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting: see docs/configuration.md.")
+    @Option(
+            names = "--config",
+            paramLabel = "KEY=VALUE",
+            description = "A setting: see docs/reference/configuration.md.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(names = "--if-not-exists", description = "A topic that exists already is no failure.")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes are restarted in order, as docs/operations.md says, while clients write, read and commit. */
+/** Three nodes are restarted in order, as docs/guides/operations.md says, while clients write, read and commit. */
 @Timeout(180)
 @Tag("cluster")
 @Tag("long")

@@ -27,7 +27,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import java.util.List;
 
-/** The binary format of records, as in docs/on-disk-format.md. */
+/** The binary format of records, as in docs/internals/on-disk-format.md. */
 public final class RecordCodec {
     private static final Formats<MetadataRecord> FORMATS = new Formats<MetadataRecord>("record")
             .add(

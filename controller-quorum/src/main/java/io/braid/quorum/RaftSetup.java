@@ -31,7 +31,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is set up: docs/quorum.md says why each of these. */
+/** How Ratis is set up: docs/internals/quorum.md says why each of these. */
 final class RaftSetup {
     /** One cluster has one metadata group; its id needs to be known before the cluster has an id. */
     static final RaftGroupId GROUP =

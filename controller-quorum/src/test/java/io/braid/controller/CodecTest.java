@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes are those of docs/on-disk-format.md: when one of these changes, old files cannot be read any more. */
+/** The bytes are those of docs/internals/on-disk-format.md: when one of these changes, old files cannot be read any more. */
 class CodecTest {
     private static final Uuid ID = new Uuid(0x0102030405060708L, 0x1112131415161718L);
     private static final String ID_HEX = "01020304050607081112131415161718";

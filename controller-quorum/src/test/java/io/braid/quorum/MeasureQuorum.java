@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prints the figures of docs/performance.md: {@code java ... MeasureQuorum DIRECTORY TOPICS}, with an
+ * Prints the figures of docs/reference/performance.md: {@code java ... MeasureQuorum DIRECTORY TOPICS}, with an
  * empty directory. Not a test: figures depend on the machine.
  */
 final class MeasureQuorum {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * How fast the log is where it counts. By default everything is small and only what is read is checked; with {@code -Dbraid.figures.dir=DIR} the
- * sizes are those of docs/performance.md, and each test prints a line of JSON. Cold means that the log's files are not in memory.
+ * sizes are those of docs/reference/performance.md, and each test prints a line of JSON. Cold means that the log's files are not in memory.
  */
 class StorageFiguresTest {
     private static final String DIRECTORY = System.getProperty("braid.figures.dir");

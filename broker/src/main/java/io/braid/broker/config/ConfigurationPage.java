@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes docs/configuration.md from the tables of keys. */
+/** Writes docs/reference/configuration.md from the tables of keys. */
 final class ConfigurationPage {
 
     private static final String HEAD =
@@ -21,7 +21,7 @@ final class ConfigurationPage {
             |---|---|
             | `BRAID_FALLBACK_<KEY>`: the defaults of the container image | `BRAID_FALLBACK_LOG_DIRS=/var/lib/braid` |
             | the properties file | `bin/braid start --config FILE` |
-            | `KAFKA_<KEY>` or `KAFKA_CFG_<KEY>`, as in [Kafka's images](install.md#replacing-a-kafka-container) | `KAFKA_NUM_PARTITIONS=3` |
+            | `KAFKA_<KEY>` or `KAFKA_CFG_<KEY>`, as in [Kafka's images](../guides/install.md#replacing-a-kafka-container) | `KAFKA_NUM_PARTITIONS=3` |
             | `BRAID_<KEY>` | `BRAID_LOG_DIRS=/data` |
             | the command line | `--set key=value`; `--data DIR` is short for `--set log.dirs=DIR` |
 
@@ -38,7 +38,7 @@ final class ConfigurationPage {
 
             *When*: `start` is read once; `run time` can also be altered while the node runs, for one broker or, with an empty broker
             name, for all of them. Topic and group settings are altered at any time. A topic's value is the first of: its own
-            setting, that of the [rule](prefixes.md) with the longest prefix, the broker's key altered for one broker, altered for all, in the node's file, the default. Running brokers also take
+            setting, that of the [rule](../concepts/prefixes.md) with the longest prefix, the broker's key altered for one broker, altered for all, in the node's file, the default. Running brokers also take
             keys that nobody knows, as Kafka's do for parts from elsewhere: such a key has no effect, and the log says so.
 
             A number of 9223372036854775807 stands for "no limit".

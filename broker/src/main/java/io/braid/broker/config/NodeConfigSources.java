@@ -212,7 +212,7 @@ public final class NodeConfigSources {
         List<String> all = new ArrayList<>(warnings);
         if (!unusedVariables.isEmpty()) {
             all.add("event=variables_unused variables=\"" + String.join(" ", unusedVariables)
-                    + "\" see=docs/configuration.md");
+                    + "\" see=docs/reference/configuration.md");
         }
         if (!overriddenFileKeys.isEmpty()) {
             all.add("event=file_overridden_by_variables keys=\"" + String.join(" ", overriddenFileKeys) + "\"");

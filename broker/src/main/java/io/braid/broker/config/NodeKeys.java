@@ -77,7 +77,7 @@ public final class NodeKeys {
             ADDRESS,
             "127.0.0.1:9644",
             "",
-            "HTTP: the console at /, the [interface](http.md) at /v1, /metrics, /healthz, /readyz.");
+            "HTTP: the console at /, the [interface](../guides/http.md) at /v1, /metrics, /healthz, /readyz.");
     public static final ConfigKey<List<String>> HTTP_HOST_NAMES = key(
             "http.host.names",
             listOf("a list of host names", true, name -> {
@@ -337,7 +337,7 @@ public final class NodeKeys {
                     HTTP_MEMORY_PERCENT)
             .section(
                     "Gateways",
-                    "With `listener.name.NAME.gateway=true` (the name in lower case) a listener is a [gateway](routing.md): its clients need to reach"
+                    "With `listener.name.NAME.gateway=true` (the name in lower case) a listener is a [gateway](../concepts/routing.md): its clients need to reach"
                             + " this node only. `listener.name.NAME.gateway.direct` names another listener: Braid's own clients try its addresses"
                             + " once, and need the gateway no longer if all brokers can be reached there.",
                     GatewayKeys.all())
@@ -484,7 +484,7 @@ public final class NodeKeys {
             .section(
                     "TLS for clients",
                     "For listeners whose protocol is `SSL` or `SASL_SSL`. `listener.name.NAME.KEY` (the name in lower case) sets a key for"
-                            + " one listener alone. Files are taken again when they change. How to make them: [security](security.md).",
+                            + " one listener alone. Files are taken again when they change. How to make them: [security](../guides/security.md).",
                     SslKeys.all())
             .section(
                     "Logins of clients",

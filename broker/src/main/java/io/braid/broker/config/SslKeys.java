@@ -103,7 +103,7 @@ public final class SslKeys {
             text(),
             "",
             "",
-            "BoringSSL, or a provider of the JVM such as SunJSSE. Not set: [chosen by the other settings](security.md#tls-for-clients).");
+            "BoringSSL, or a provider of the JVM such as SunJSSE. Not set: [chosen by the other settings](../guides/security.md#tls-for-clients).");
     public static final ConfigKey<String> KEYMANAGER_ALGORITHM = key(
             "ssl.keymanager.algorithm", text(), "SunX509", "", "How the JVM chooses one of several keys in a store.");
     public static final ConfigKey<String> TRUSTMANAGER_ALGORITHM =

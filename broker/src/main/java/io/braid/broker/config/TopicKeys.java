@@ -198,7 +198,7 @@ public final class TopicKeys {
                     TIMESTAMP_BEFORE_MAX_MS,
                     TIMESTAMP_AFTER_MAX_MS)
             .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
-            .section("Views", "Other topics, read as one: [views](views.md).", VIEW_OF, VIEW_RECORDS)
+            .section("Views", "Other topics, read as one: [views](../concepts/views.md).", VIEW_OF, VIEW_RECORDS)
             .section("Only one value allowed", "", REMOTE_STORAGE_ENABLE)
             .section(
                     "Accepted without effect",

@@ -7,7 +7,7 @@ import io.braid.image.ClusterImage;
 import java.util.function.Supplier;
 
 /**
- * Turns records into the keys and values of {@code __consumer_offsets} and back; docs/on-disk-format.md has the layouts. What
+ * Turns records into the keys and values of {@code __consumer_offsets} and back; docs/internals/on-disk-format.md has the layouts. What
  * is written is what every broker of the cluster can read. Thread-safe.
  */
 final class RecordCodec implements RecordFormat<GroupRecord> {

@@ -2,7 +2,7 @@ package io.braid.broker.metrics;
 
 import java.util.List;
 
-/** The meters that Micrometer's own binders make, for docs/metrics.md. */
+/** The meters that Micrometer's own binders make, for docs/reference/metrics.md. */
 record JvmMetric(String meter, Metric.Kind kind, String unit, String doc) {
 
     static final List<JvmMetric> ALL = List.of(

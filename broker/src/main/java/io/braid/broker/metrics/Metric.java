@@ -2,7 +2,7 @@ package io.braid.broker.metrics;
 
 import java.util.List;
 
-/** Every meter that a node registers itself: the source of docs/metrics.md. The JVM's are in {@link JvmMetric}. */
+/** Every meter that a node registers itself: the source of docs/reference/metrics.md. The JVM's are in {@link JvmMetric}. */
 enum Metric {
     REQUEST_SECONDS(
             "braid.request",

@@ -3,7 +3,7 @@ package io.braid.broker.metrics;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes docs/metrics.md from {@link Metric} and {@link JvmMetric}. */
+/** Writes docs/reference/metrics.md from {@link Metric} and {@link JvmMetric}. */
 final class MetricsPage {
 
     private static final String HEAD =

@@ -8,6 +8,6 @@ class ConfigurationPageTest {
 
     @Test
     void pageIsWhatTheTablesSay() throws IOException {
-        GeneratedPage.check("configuration.md", ConfigurationPage.text());
+        GeneratedPage.check("reference/configuration.md", ConfigurationPage.text());
     }
 }

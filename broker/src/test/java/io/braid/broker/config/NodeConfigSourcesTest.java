@@ -106,7 +106,7 @@ class NodeConfigSourcesTest {
                 .isEqualTo(Map.of("num.partitions", "3", "node.id", "7", "broker.rack", "braid", "log.dirs", "/data"));
         assertThat(sources.warnings())
                 .containsExactly(
-                        "event=variables_unused variables=\"KAFKA_BROKER_RACK KAFKA_LOG_DIR\" see=docs/configuration.md",
+                        "event=variables_unused variables=\"KAFKA_BROKER_RACK KAFKA_LOG_DIR\" see=docs/reference/configuration.md",
                         "event=file_overridden_by_variables keys=\"broker.rack num.partitions\"");
     }
 
@@ -145,7 +145,8 @@ class NodeConfigSourcesTest {
         assertThat(sources.parse().values().given())
                 .isEqualTo(inImage("", "").parse().values().given());
         assertThat(sources.warnings())
-                .containsExactly("event=variables_unused variables=\"" + name + "\" see=docs/configuration.md");
+                .containsExactly(
+                        "event=variables_unused variables=\"" + name + "\" see=docs/reference/configuration.md");
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a group and a member take of the coordinator's heap: heap in use after collection, with groups of one member and with
- * groups of five. {@code -Dbraid.heap.groups=10000} for the figures of docs/performance.md, which it prints.
+ * groups of five. {@code -Dbraid.heap.groups=10000} for the figures of docs/reference/performance.md, which it prints.
  */
 class GroupHeapTest {
     private static final int GROUPS = Integer.getInteger("braid.heap.groups", 500);

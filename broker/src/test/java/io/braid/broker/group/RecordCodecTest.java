@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bytes of the records as docs/on-disk-format.md has them, in both layouts. */
+/** The bytes of the records as docs/internals/on-disk-format.md has them, in both layouts. */
 class RecordCodecTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final ClassicGroupChanged.Member MEMBER =

@@ -65,7 +65,7 @@ class MetricsPageTest {
 
     @Test
     void pageIsWhatTheMetersSay() throws IOException {
-        GeneratedPage.check("metrics.md", MetricsPage.text());
+        GeneratedPage.check("reference/metrics.md", MetricsPage.text());
     }
 
     @Test

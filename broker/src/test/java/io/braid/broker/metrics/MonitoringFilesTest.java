@@ -102,7 +102,7 @@ class MonitoringFilesTest {
     @Test
     void everyAlertHasARunbook() throws IOException {
         String rules = Files.readString(ROOT.resolve("deploy/prometheus/alerts.yml"));
-        String runbooks = Files.readString(ROOT.resolve("docs/operations.md"));
+        String runbooks = Files.readString(ROOT.resolve("docs/guides/troubleshoot.md"));
         List<String> alerts = new ArrayList<>();
         Matcher alert = ALERT.matcher(rules);
         while (alert.find()) {
@@ -112,7 +112,7 @@ class MonitoringFilesTest {
         assertThat(alerts).hasSizeGreaterThan(5).doesNotHaveDuplicates();
         for (String name : alerts) {
             assertThat(runbooks).contains("\n### " + name + "\n");
-            assertThat(rules).contains("runbook: docs/operations.md#" + name.toLowerCase(Locale.ROOT) + "\n");
+            assertThat(rules).contains("runbook: docs/guides/troubleshoot.md#" + name.toLowerCase(Locale.ROOT) + "\n");
         }
     }
 }

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a test that exceeds a limit on a node with a small heap. Each annotation is a row of docs/resource-limits.md, so
+ * Marks a test that exceeds a limit on a node with a small heap. Each annotation is a row of docs/reference/resource-limits.md, so
  * the table lists no limit without a test, and its values come from the production code.
  */
 @Retention(RetentionPolicy.RUNTIME)

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Does things to the files of a node that does not run, as power cuts and dying disks do. See docs/on-disk-format.md. */
+/** Does things to the files of a node that does not run, as power cuts and dying disks do. See docs/internals/on-disk-format.md. */
 final class LogFilesOnDisk {
     private static final int PAGE = 4096;
     /** A segment that is being written: seconds since 1970 say which. */

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of docs/resource-limits.md from the {@link Limit} annotations of this package's tests. */
+/** Generates the table of docs/reference/resource-limits.md from the {@link Limit} annotations of this package's tests. */
 class ResourceLimitsPageTest {
-    private static final String PAGE = "resource-limits.md";
+    private static final String PAGE = "reference/resource-limits.md";
     private static final String TABLE_HEAD =
             "| kind | what | limit | setting | beyond the limit |\n|---|---|---|---|---|\n";
 

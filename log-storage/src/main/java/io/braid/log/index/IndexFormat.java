@@ -2,7 +2,7 @@ package io.braid.log.index;
 
 import java.util.Set;
 
-/** Sections, rows and tags of an index file; docs/on-disk-format has the tables. */
+/** Sections, rows and tags of an index file; docs/internals/on-disk-format.md has the tables. */
 final class IndexFormat {
     /** "BRAIDIDX". */
     static final long MAGIC = 0x4252414944494458L;

@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
  * @param file its segment's
  * @param position of its header; in a rewritten segment, of the batch
  * @param lsn 0 in a compacted segment
- * @param type as in docs/on-disk-format.md: batch, epoch-start, log-start, topic-deleted, truncation
+ * @param type as in docs/internals/on-disk-format.md: batch, epoch-start, log-start, topic-deleted, truncation
  * @param leaderEpoch it was written in
  * @param offset base offset of a batch; of a log start the new one
  * @param batch the record batch, between position and limit, good until the visitor returns; empty for other entries

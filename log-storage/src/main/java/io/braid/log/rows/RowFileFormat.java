@@ -3,7 +3,7 @@ package io.braid.log.rows;
 /**
  * A file of rows: a header page, then the pages of each section; all pages have {@value #PAGE_BYTES} bytes, of which
  * the last four are a CRC32C. Big-endian.
- * docs/on-disk-format has the table of bytes and an example.
+ * docs/internals/on-disk-format.md has the table of bytes and an example.
  */
 final class RowFileFormat {
     static final int PAGE_BYTES = 4096;

@@ -2,7 +2,7 @@ package io.braid.log.table;
 
 import java.util.Set;
 
-/** Sections, rows and tags of a checkpoint; docs/on-disk-format has the tables. */
+/** Sections, rows and tags of a checkpoint; docs/internals/on-disk-format.md has the tables. */
 final class CheckpointFormat {
     /** "BRAIDCKP". */
     static final long MAGIC = 0x4252414944434B50L;

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * What happens to a group of the consumer protocol. The key of a record is its type, the group, and for some a member or
- * a regular expression; docs/on-disk-format.md has the layout. Immutable.
+ * a regular expression; docs/internals/on-disk-format.md has the layout. Immutable.
  */
 @SuppressWarnings("EnumOrdinal") // the order of the states is in the format
 public sealed interface ConsumerRecord extends ConsumerGroupRecord {

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Records as Kafka lays them out (TransactionLogKey, and TransactionLogValue in version 1), because tools read this topic. Kafka's list of partitions
- * is null; the shards are in tagged fields that its readers skip. docs/on-disk-format.md has the table. Stateless.
+ * is null; the shards are in tagged fields that its readers skip. docs/internals/on-disk-format.md has the table. Stateless.
  */
 final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, RecordLayout<TransactionRecord> {
     private static final short KEY_VERSION = 0;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes of docs/on-disk-format.md, after version and, in the key, type and group id. */
+/** The bytes of docs/internals/on-disk-format.md, after version and, in the key, type and group id. */
 class ConsumerRecordTest {
     private static final PartitionSet SET =
             PartitionSet.of(new Uuid(1, 2), PartitionRanges.of(0, 3).plus(PartitionRanges.of(300, 301)));
