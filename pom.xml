@@ -21,6 +21,7 @@
     <module>client-tests</module>
     <module>simulation</module>
     <module>perf</module>
+    <module>chaos</module>
     <module>distribution</module>
     <module>perf/jmh</module>
     <module>containers</module>

@@ -21,6 +21,7 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-command-line</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-simulation</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-perf</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-chaos</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 
   <build>

@@ -9,7 +9,7 @@
   <artifactId>braid-perf</artifactId>
   <name>Braid :: perf</name>
 
-  <!-- Nodes are driven from outside, as processes and by Kafka's protocol, with kafka-clients or our own: no module of the server is known here. -->
+  <!-- The tools run nodes as processes and use them over the Kafka protocol, so they depend on no server module. -->
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId></dependency>
@@ -17,7 +17,7 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
-    <!-- Only its native library is used, which the tools load into a node. -->
+    <!-- Provides the native library that the tools load into a node. -->
     <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
@@ -26,7 +26,7 @@
 
   <build>
     <plugins>
-      <!-- Into the distribution that the command line made, beside what its class path names: `braid perf` and `braid chaos` run it from there. -->
+      <!-- Copies the jar and its libraries into the distribution of the checkout, where bin/braid runs them. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -1,7 +1,6 @@
 package io.braid.perf;
 
 import io.braid.perf.account.AccountCommand;
-import io.braid.perf.chaos.ChaosCommand;
 import io.braid.perf.compare.CompareCommand;
 import io.braid.perf.fill.FillCommand;
 import io.braid.perf.groups.GroupLoadCommand;
@@ -32,11 +31,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf}: one subcommand a tool. {@code braid chaos} is short for {@code braid perf chaos}. */
+/** The entry point of {@code braid perf}, with one subcommand per tool. */
 @Command(
         name = "braid perf",
         mixinStandardHelpOptions = true,
-        description = "Loads, measures and breaks nodes from outside.",
+        description = "Generate load and measure the performance of a cluster.",
         subcommands = {
             ProduceLoadCommand.class,
             ConsumeLoadCommand.class,
@@ -49,7 +48,6 @@ import picocli.CommandLine.Spec;
             CatchUpCommand.class,
             ReadBacklogCommand.class,
             FloodCommand.class,
-            ChaosCommand.class,
             FillCommand.class,
             GroupLoadCommand.class,
             TransactionLoadCommand.class,
@@ -75,7 +73,12 @@ public final class Main implements Runnable {
 
     /** All tools, as they are run and as tests parse for them. */
     public static CommandLine commandLine() {
-        return new CommandLine(new Main()).setExecutionExceptionHandler((e, command, parsed) -> {
+        return commandLine(new Main());
+    }
+
+    /** Returns a command line that reports errors caused by brokers in one line, without a stack trace. */
+    public static CommandLine commandLine(Object root) {
+        return new CommandLine(root).setExecutionExceptionHandler((e, command, parsed) -> {
             if (!isOfBrokers(e)) {
                 throw e;
             }

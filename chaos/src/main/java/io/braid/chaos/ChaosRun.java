@@ -1,0 +1,278 @@
+package io.braid.chaos;
+
+import io.braid.chaos.clock.NodeClocks;
+import io.braid.chaos.cluster.BraidMachines;
+import io.braid.chaos.cluster.ClusterAdmin;
+import io.braid.chaos.cluster.ShardMoves;
+import io.braid.chaos.fault.BraidFaults;
+import io.braid.chaos.fault.Fault;
+import io.braid.chaos.fault.FaultLog;
+import io.braid.chaos.fault.Nemesis;
+import io.braid.chaos.fault.Schedule;
+import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
+import io.braid.chaos.load.Load;
+import io.braid.chaos.load.LoadPlan;
+import io.braid.chaos.load.TransactionalLoad;
+import io.braid.chaos.mix.Mix;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.nodes.KafkaNodes;
+import io.braid.perf.nodes.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** One run: a cluster, clients, faults, mending, the last reading; leaves a history. Used by one thread. */
+final class ChaosRun {
+    /** Without these Apache Kafka's groups would wait longer than the faults last. */
+    static final Map<String, String> QUICK_GROUPS_OF_KAFKA = Map.of(
+            "offsets.topic.num.partitions", "8",
+            "group.initial.rebalance.delay.ms", "500",
+            "group.consumer.min.session.timeout.ms", "6000",
+            "group.consumer.session.timeout.ms", "6000",
+            "group.consumer.min.heartbeat.interval.ms", "1000",
+            "group.consumer.heartbeat.interval.ms", "1000");
+
+    private static final Duration RECOVERY = Duration.ofMinutes(3);
+    private static final int WRITERS = 3;
+    private static final int RECORD_BYTES = 150;
+    static final int SMALL_DISK_SPARE_MIB = 700;
+
+    private final RunPlan plan;
+    private final Consumer<String> log;
+    private final Random churn;
+    private long nextChurnMs;
+
+    ChaosRun(RunPlan plan, Consumer<String> log) {
+        this.plan = plan;
+        this.log = log;
+        this.churn = new Random(plan.seed() + 1);
+    }
+
+    /**
+     * Runs it to its end.
+     *
+     * @return how often each fault was done
+     */
+    Map<Fault, Integer> run() throws IOException, InterruptedException {
+        Files.createDirectories(plan.directory());
+        try (HistoryFile history = new HistoryFile(plan.history());
+                LocalCluster cluster = cluster()) {
+            Thread hook = new Thread(cluster::close);
+            Runtime.getRuntime().addShutdownHook(hook);
+            history.note(Op.Note.Kind.RUN, "chaos", plan.replay());
+            log.accept("starts " + plan.nodes() + " nodes in " + plan.directory());
+            Optional<NodeClocks> clocks = installClocks(cluster);
+            cluster.start();
+            try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
+                return breakIt(cluster, admin, clocks, history);
+            } finally {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            }
+        }
+    }
+
+    /** Returns empty if the run has no clock jumps, or if they are impossible on this machine. */
+    private Optional<NodeClocks> installClocks(LocalCluster cluster) throws IOException {
+        if (plan.kafkaHome().isPresent() || !wantedFaults().contains(Fault.CLOCK)) {
+            return Optional.empty();
+        }
+        Optional<String> obstacle = NodeClocks.obstacle(plan.directory());
+        if (obstacle.isPresent()) {
+            log.accept("no clock jumps: " + obstacle.get());
+            return Optional.empty();
+        }
+        NodeClocks clocks = new NodeClocks(plan.directory(), cluster.size());
+        for (int node = 1; node <= cluster.size(); node++) {
+            cluster.appendToEnvironment(node, "BRAID_JVM_OPTS", clocks.jvmOption(node));
+        }
+        return Optional.of(clocks);
+    }
+
+    private Map<Fault, Integer> breakIt(
+            LocalCluster cluster, ClusterAdmin admin, Optional<NodeClocks> clocks, HistoryFile history)
+            throws IOException, InterruptedException {
+        admin.createTopic(RunPlan.TOPIC, plan.partitions(), plan.replicas(), plan.minInSync());
+        FaultLog done = new FaultLog(history, log);
+        Optional<BraidMachines> braid =
+                Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
+        Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
+        Optional<BraidFaults> beyond = braid.map(each -> new BraidFaults(each, admin, moves.get(), clocks, done));
+        Nemesis nemesis = new Nemesis(cluster, admin, beyond, done);
+        try (Load load = new Load(load(cluster), history);
+                TransactionalLoad transactions =
+                        new TransactionalLoad(clients(cluster), RunPlan.TOPIC, history, plan.seed());
+                Mix mix = new Mix(clients(cluster), cluster.gateways(), history)) {
+            load.start();
+            if (plan.transactions()) {
+                for (String topic : transactions.topics()) {
+                    admin.createTopic(topic, transactions.partitions(), plan.replicas(), plan.minInSync());
+                }
+                transactions.start();
+            }
+            if (plan.mix()) {
+                admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
+                mix.start(plan.seed(), plan.transactions());
+            }
+            if (plan.plant() == PlantedBug.UNCLEAN) {
+                new UncleanElection(braid.orElseThrow(), admin, history, log).run(RunPlan.TOPIC);
+            } else {
+                Set<Fault> faults = possible(moves, clocks.isPresent());
+                Schedule schedule = Schedule.of(plan.seed(), plan.nodes(), plan.lengthMs(), faults);
+                nemesis.run(schedule, () -> {
+                    lookAfter(cluster, history);
+                    churn(load, history);
+                });
+            }
+            log.accept("mends everything, and waits");
+            nemesis.mendAll();
+            mix.stop(); // Leaves the processors to the recovery.
+            awaitWhole(cluster, admin, history);
+            load.stopWriting();
+            log.accept("reads everything once more");
+            load.readAll(RECOVERY);
+            if (plan.transactions()) {
+                transactions.readAll(RECOVERY);
+            }
+            if (plan.mix()) {
+                mix.readAll(RECOVERY);
+            }
+            lookAfter(cluster, history);
+        }
+        return done.done();
+    }
+
+    private void awaitWhole(LocalCluster cluster, ClusterAdmin admin, HistoryFile history) throws InterruptedException {
+        for (int node = 1; node <= cluster.size(); node++) {
+            if (!cluster.awaitReady(node, RECOVERY)) {
+                history.note(Op.Note.Kind.STUCK, "chaos", "node " + node + " does not come to serve");
+            }
+        }
+        Optional<String> missing = admin.awaitInSync(RECOVERY);
+        missing.ifPresent(what -> history.note(Op.Note.Kind.STUCK, "chaos", what));
+    }
+
+    /** Starts again what died by itself, which is an anomaly. */
+    private void lookAfter(LocalCluster cluster, HistoryFile history) {
+        for (String death : cluster.diedUnasked()) {
+            history.note(Op.Note.Kind.DIED, "chaos", death);
+            log.accept(death);
+        }
+    }
+
+    private void churn(Load load, HistoryFile history) {
+        load.replaceBroken();
+        if (history.nowMs() >= nextChurnMs) {
+            if (nextChurnMs > 0) {
+                load.replaceOne();
+            }
+            nextChurnMs = history.nowMs() + 5_000 + churn.nextInt(15_000);
+        }
+    }
+
+    private Set<Fault> wantedFaults() {
+        return plan.plant() == PlantedBug.NONE ? plan.faults() : plan.plant().faults();
+    }
+
+    /** Without those that cannot be done here, which are told. */
+    private Set<Fault> possible(Optional<ShardMoves> moves, boolean clocks) throws IOException, InterruptedException {
+        Set<Fault> faults = EnumSet.noneOf(Fault.class);
+        for (Fault fault : wantedFaults()) {
+            if ((moves.isEmpty() && !fault.ofProcesses()) || (fault == Fault.CLOCK && !clocks)) {
+                continue;
+            }
+            if (fault.ofTheNetwork() && !BraidMachines.networkCanBeCut()) {
+                log.accept("no " + fault.text() + ": whose a connection is cannot be told on this system");
+            } else if (fault == Fault.MOVE && !moves.get().available()) {
+                log.accept("no move: there is no command 'shards move'");
+            } else {
+                faults.add(fault);
+            }
+        }
+        return faults;
+    }
+
+    private String clients(LocalCluster cluster) {
+        return plan.gateways() ? cluster.gateways() : cluster.bootstrap();
+    }
+
+    private LoadPlan load(LocalCluster cluster) {
+        return new LoadPlan(
+                plan.client(),
+                plan.gateways() ? Brokers.at(cluster.gateways()) : cluster.brokers(),
+                RunPlan.TOPIC,
+                plan.partitions(),
+                WRITERS,
+                plan.rate(),
+                RECORD_BYTES,
+                2,
+                3,
+                plan.plant().producerSettings(),
+                plan.seed());
+    }
+
+    private LocalCluster cluster() throws IOException, InterruptedException {
+        return plan.kafkaHome().isPresent()
+                ? kafka(plan, plan.kafkaHome().get(), plan.directory())
+                : new BraidMachines(setup());
+    }
+
+    /**
+     * As many nodes of Apache Kafka.
+     *
+     * @param home a distribution, or a directory of jars
+     * @param directory for their data and output
+     */
+    static LocalCluster kafka(RunPlan plan, Path home, Path directory) throws IOException, InterruptedException {
+        return KafkaNodes.cluster(
+                new KafkaNodes.Setup(home, directory, plan.nodes(), plan.heap(), QUICK_GROUPS_OF_KAFKA));
+    }
+
+    private BraidMachines.Setup setup() {
+        boolean cuttable = BraidMachines.networkCanBeCut()
+                && (plan.plant() != PlantedBug.NONE || plan.faults().stream().anyMatch(Fault::ofTheNetwork));
+        boolean smallDisk = plan.plant() == PlantedBug.NONE && plan.faults().contains(Fault.DISK);
+        long writtenMib = (plan.lengthMs() * plan.rate() * RECORD_BYTES * 2 / 1000) >> 20;
+        BraidMachines.Network network = cuttable ? BraidMachines.Network.NODES : BraidMachines.Network.NOTHING;
+        return setup(plan, network, smallDisk ? Math.toIntExact(writtenMib * 2 + SMALL_DISK_SPARE_MIB) : 0);
+    }
+
+    /** Few shards and small segments, so that a run of minutes has many partitions in a shard, rolls and checkpoints. */
+    static BraidMachines.Setup setup(RunPlan plan, BraidMachines.Network cuttable, int smallDiskMib) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("default.replication.factor", Integer.toString(plan.replicas()));
+        settings.put("min.insync.replicas", Integer.toString(plan.minInSync()));
+        settings.put("shards.per.pool", "8");
+        settings.put("log.segment.bytes", Integer.toString(8 << 20));
+        settings.put("log.checkpoint.bytes", Integer.toString(1 << 20));
+        settings.put("log.min.free.bytes", Integer.toString(32 << 20));
+        settings.put("offsets.topic.num.partitions", "8");
+        settings.put("transaction.state.log.num.partitions", "8");
+        settings.put("group.initial.rebalance.delay.ms", "500");
+        settings.put("group.consumer.session.timeout.ms", "6000");
+        settings.put("group.consumer.heartbeat.interval.ms", "1000");
+        if (plan.mix()) {
+            settings.putAll(Mix.NODE_SETTINGS);
+        }
+        settings.putAll(plan.settings());
+        BraidMachines.Gateways gateways =
+                plan.gateways() || plan.mix() ? BraidMachines.Gateways.SOUND : BraidMachines.Gateways.NONE;
+        return new BraidMachines.Setup(
+                plan.braid(),
+                plan.directory(),
+                plan.nodes(),
+                plan.heap(),
+                cuttable,
+                smallDiskMib,
+                plan.plant() == PlantedBug.SENT_TWICE ? BraidMachines.Gateways.FAULTY : gateways,
+                settings);
+    }
+}

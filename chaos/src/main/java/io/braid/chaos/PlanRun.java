@@ -1,0 +1,177 @@
+package io.braid.chaos;
+
+import io.braid.chaos.cluster.ClusterAdmin;
+import io.braid.chaos.cluster.Machines;
+import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
+import io.braid.chaos.load.Load;
+import io.braid.chaos.load.LoadPlan;
+import io.braid.chaos.plan.Course;
+import io.braid.chaos.plan.Plan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A plan on a new cluster under load: round after round until its time is over, each on a cluster that is whole again. A node is
+ * started once for each time that it was ended, and never again. Leaves a history; used by one thread.
+ */
+final class PlanRun {
+    private static final Duration RECOVERY = Duration.ofMinutes(3);
+    /** Before the first round, and after each: the nodes compile what clients make them do. */
+    private static final long WARM_UP_MS = 20_000;
+
+    private static final long CALM_MS = 8_000;
+
+    private final Machines machines;
+    private final int members;
+    private final Plan plan;
+    private final RunPlan settings;
+    private final Path history;
+    private final Consumer<String> log;
+
+    /**
+     * What came of it.
+     *
+     * @param rounds that could be done
+     * @param wholeAgainMs the longest time from the end of a fault until all replicas were in sync and all controllers up to date
+     */
+    record Result(int rounds, long wholeAgainMs) {}
+
+    /** @param machines started and closed by this run; nodes beyond {@code members} are there to replace others */
+    PlanRun(Machines machines, int members, Plan plan, RunPlan settings, Path history, Consumer<String> log) {
+        this.machines = machines;
+        this.members = members;
+        this.plan = plan;
+        this.settings = settings;
+        this.history = history;
+        this.log = log;
+    }
+
+    Result run() throws IOException, InterruptedException {
+        Files.createDirectories(history.getParent());
+        Thread hook = new Thread(machines::close);
+        Runtime.getRuntime().addShutdownHook(hook);
+        try (HistoryFile file = new HistoryFile(history);
+                machines) {
+            file.note(Op.Note.Kind.RUN, "plan", plan.text());
+            machines.start(members);
+            try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
+                admin.createTopic(RunPlan.TOPIC, settings.partitions(), settings.replicas(), settings.minInSync());
+            }
+            try (Load load = new Load(load(), file)) {
+                load.start();
+                Result result = rounds(load, file);
+                load.stopWriting();
+                load.readAll(RECOVERY);
+                lookAfter(file);
+                return result;
+            }
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        }
+    }
+
+    private Result rounds(Load load, HistoryFile file) throws IOException, InterruptedException {
+        Course course = new Course(machines, members, ms -> pass(ms, load), what -> note(file, what));
+        try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
+            if (!admin.awaitWritten(RunPlan.TOPIC, settings.partitions(), RECOVERY)) {
+                stuck(file, "not every partition was written to before the first fault");
+            }
+        }
+        pass(WARM_UP_MS, load);
+        long endNs = System.nanoTime() + settings.lengthMs() * 1_000_000;
+        long wholeAgainMs = 0;
+        int rounds = 0;
+        do {
+            int victim = victim(course, rounds);
+            try {
+                if (!course.round(plan, victim)) {
+                    break;
+                }
+            } catch (IOException e) {
+                file.note(Op.Note.Kind.STUCK, "plan", e.getMessage());
+                log.accept("stuck: " + e.getMessage());
+            }
+            lookAfter(file);
+            for (int node : course.members()) {
+                machines.launch(node); // without effect but on one that died
+            }
+            awaitWhole(course, file);
+            wholeAgainMs = Math.max(wholeAgainMs, (System.nanoTime() - course.overNs()) / 1_000_000);
+            rounds++;
+            pass(CALM_MS, load);
+        } while (System.nanoTime() < endNs);
+        return new Result(rounds, wholeAgainMs);
+    }
+
+    /** First the node whose controller leads, then the one after it, and so on in turn. */
+    private int victim(Course course, int round) throws InterruptedException {
+        try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
+            int leader = admin.controllerLeader()
+                    .filter(course.members()::contains)
+                    .orElseGet(() -> course.members().iterator().next());
+            return round % 2 == 0 ? leader : course.next(leader);
+        }
+    }
+
+    /** By a client of its own, that has no connection from before. */
+    private void awaitWhole(Course course, HistoryFile file) throws InterruptedException {
+        for (int node : course.members()) {
+            if (!machines.awaitReady(node, RECOVERY)) {
+                stuck(file, "node " + node + " does not come to serve");
+            }
+        }
+        try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
+            Optional<String> missing = admin.awaitInSync(RECOVERY);
+            missing.ifPresent(what -> stuck(file, what));
+            admin.awaitControllers(course.members(), missing.isPresent() ? Duration.ZERO : RECOVERY)
+                    .ifPresent(what -> stuck(file, what));
+        }
+        note(file, "whole again");
+    }
+
+    private void lookAfter(HistoryFile file) {
+        for (String death : machines.diedUnasked()) {
+            file.note(Op.Note.Kind.DIED, "plan", death);
+            log.accept(death);
+        }
+    }
+
+    private void stuck(HistoryFile file, String what) {
+        file.note(Op.Note.Kind.STUCK, "plan", what);
+        log.accept("stuck: " + what);
+    }
+
+    private void note(HistoryFile file, String what) {
+        file.note(Op.Note.Kind.FAULT, "plan", what);
+        log.accept(String.format("%7.1f s  %s", file.nowMs() / 1000.0, what));
+    }
+
+    private static void pass(long ms, Load load) throws InterruptedException {
+        long endNs = System.nanoTime() + ms * 1_000_000;
+        while (System.nanoTime() < endNs) {
+            load.replaceBroken();
+            Thread.sleep(50);
+        }
+    }
+
+    private LoadPlan load() {
+        return new LoadPlan(
+                settings.client(),
+                machines.brokers(),
+                RunPlan.TOPIC,
+                settings.partitions(),
+                3,
+                settings.rate(),
+                150,
+                2,
+                2,
+                Map.of(),
+                settings.seed());
+    }
+}

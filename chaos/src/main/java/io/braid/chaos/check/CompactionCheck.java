@@ -1,0 +1,51 @@
+package io.braid.chaos.check;
+
+import io.braid.chaos.history.Outcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks that no key of a compacted topic ends with a value that a committed record or tombstone replaced. Compaction may remove
+ * a tombstone while a reading is between the old value and the tombstone, so the key must be stale in every final reading.
+ */
+final class CompactionCheck implements MixCheck {
+
+    @Override
+    public void judge(MixHistory history, Anomalies anomalies) {
+        Map<String, MixWrite> newest = new TreeMap<>();
+        for (MixWrite write : history.writes()) {
+            if (!write.key().isEmpty() && write.outcome() == Outcome.OK && history.isCommitted(write)) {
+                newest.put(write.key(), write);
+            }
+        }
+        Map<String, List<Map<String, MixWrite>>> tablesByTopic = new HashMap<>();
+        newest.forEach((key, write) -> {
+            List<Map<String, MixWrite>> tables =
+                    tablesByTopic.computeIfAbsent(write.topic(), topic -> tables(history, topic));
+            if (tables.size() > 1 && tables.stream().allMatch(table -> isStale(table.get(key), write))) {
+                anomalies.add(
+                        Anomaly.STALE_KEY,
+                        "key " + key + " ends with " + tables.get(0).get(key) + ", which " + write + " replaced");
+            }
+        });
+    }
+
+    private static boolean isStale(MixWrite last, MixWrite newest) {
+        return last != null && last.value() < newest.value();
+    }
+
+    /** Returns the last record of each key, for each final reading of the topic. */
+    private static List<Map<String, MixWrite>> tables(MixHistory history, String topic) {
+        return history.finalReadings().stream()
+                .filter(reading -> reading.source().equals(topic))
+                .map(reading -> {
+                    Map<String, MixWrite> table = new HashMap<>();
+                    reading.values().keySet().forEach(value -> history.write(value)
+                            .ifPresent(write -> table.put(write.key(), write)));
+                    return table;
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,22 @@
+package io.braid.chaos.check;
+
+import io.braid.chaos.history.Outcome;
+
+/** Checks that the records of a deleted topic are absent from the final reading, even if the topic was re-created. */
+final class DeletionCheck implements MixCheck {
+
+    @Override
+    public void judge(MixHistory history, Anomalies anomalies) {
+        for (MixWrite write : history.writes()) {
+            history.deletion(write)
+                    .filter(deletion -> Outcome.parse(deletion.string("r")) == Outcome.OK)
+                    .filter(deletion -> write.outcome() == Outcome.OK && write.endMs() <= deletion.number("s"))
+                    .filter(deletion -> history.finalReadings().stream()
+                            .anyMatch(reading -> reading.values().containsKey(write.value())))
+                    .ifPresent(deletion -> anomalies.add(
+                            Anomaly.DELETED_READ,
+                            write + " is in the final reading, and its topic was deleted at " + deletion.atMs()
+                                    + " ms"));
+        }
+    }
+}

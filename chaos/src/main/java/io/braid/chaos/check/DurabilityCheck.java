@@ -1,0 +1,82 @@
+package io.braid.chaos.check;
+
+import io.braid.chaos.history.Outcome;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Checks that no committed record vanished before retention, compaction or a topic deletion was allowed to remove it. A permanent
+ * record must be in the final reading. An expiring record that no reader returned is lost if, while it had to exist, one reader got
+ * a later record from every partition of the view.
+ */
+final class DurabilityCheck implements MixCheck {
+
+    @Override
+    public void judge(MixHistory history, Anomalies anomalies) {
+        Map<String, MixHistory.FinalReading> lastBySource = new TreeMap<>();
+        history.finalReadings().forEach(reading -> lastBySource.put(reading.source(), reading));
+        lastBySource.values().forEach(reading -> judge(history, reading, anomalies));
+    }
+
+    private static void judge(MixHistory history, MixHistory.FinalReading reading, Anomalies anomalies) {
+        Map<String, Progress> readers = progress(history, reading);
+        for (MixWrite write : history.writes()) {
+            boolean seen = history.sightings().containsKey(write.value());
+            if (!write.topic().startsWith(reading.prefix())
+                    || reading.values().containsKey(write.value())
+                    || !history.isCommitted(write)
+                    || !(write.outcome() == Outcome.OK || seen)) {
+                continue;
+            }
+            long keptUntilMs = history.keptUntilMs(write);
+            Anomaly anomaly = history.isTransactionVisible(write) ? Anomaly.TORN_TRANSACTION : Anomaly.LOST_WRITE;
+            if (reading.atMs() < keptUntilMs) {
+                anomalies.add(anomaly, write + " is missing from the final reading of " + reading.source());
+            } else if (!seen && readers.values().stream().anyMatch(reader -> reader.passed(write, keptUntilMs))) {
+                anomalies.add(anomaly, write + " was missing from " + reading.source() + " before it could expire");
+            }
+        }
+    }
+
+    private static Map<String, Progress> progress(MixHistory history, MixHistory.FinalReading reading) {
+        Map<String, Progress> readers = new HashMap<>();
+        for (MixHistory.Read read : history.reads()) {
+            if (read.source().name().equals(reading.source())) {
+                Progress reader = readers.computeIfAbsent(read.process(), name -> new Progress(reading.partitions()));
+                for (long value : read.values()) {
+                    history.write(value).ifPresent(write -> reader.add(read, write));
+                }
+            }
+        }
+        return readers;
+    }
+
+    /** The progress of a reader that starts at offset 0 and never seeks beyond the offsets that it has read. */
+    private static final class Progress {
+        private final int partitions;
+        /** By partition: the send time of each record that was the newest so far, and the time at which it was read. */
+        private final Map<Integer, TreeMap<Long, Long>> newest = new HashMap<>();
+
+        Progress(int partitions) {
+            this.partitions = partitions;
+        }
+
+        void add(MixHistory.Read read, MixWrite write) {
+            TreeMap<Long, Long> times = newest.computeIfAbsent(read.source().partition(), p -> new TreeMap<>());
+            if (times.isEmpty() || write.startMs() > times.lastKey()) {
+                times.put(write.startMs(), read.atMs());
+            }
+        }
+
+        /** Whether every partition returned, before the given time, a record that was sent after the write completed. */
+        boolean passed(MixWrite write, long beforeMs) {
+            return IntStream.range(0, partitions).allMatch(partition -> {
+                Map.Entry<Long, Long> later =
+                        newest.containsKey(partition) ? newest.get(partition).higherEntry(write.endMs()) : null;
+                return later != null && later.getValue() < beforeMs;
+            });
+        }
+    }
+}

@@ -1,0 +1,8 @@
+package io.braid.chaos.check;
+
+/** Judges one property of the feature mix. A check must hold for any timing of clients and nodes. */
+interface MixCheck {
+
+    /** Called once, with the complete history. */
+    void judge(MixHistory history, Anomalies anomalies);
+}

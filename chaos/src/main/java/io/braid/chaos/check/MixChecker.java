@@ -1,0 +1,47 @@
+package io.braid.chaos.check;
+
+import io.braid.chaos.history.Op;
+import io.braid.chaos.history.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Runs the checks of the feature mix. A new feature adds its {@link MixCheck} to {@link #CHECKS}. */
+final class MixChecker {
+    private static final List<MixCheck> CHECKS = List.of(
+            new RecordCheck(),
+            new PollCheck(),
+            new DurabilityCheck(),
+            new SendOrderCheck(),
+            new CompactionCheck(),
+            new ConditionCheck(),
+            new DeletionCheck(),
+            new OffsetCheck());
+
+    private final MixHistory history = new MixHistory();
+
+    void add(Op.Event event) {
+        history.add(event);
+    }
+
+    /** Returns the number of events by kind, and of the records that retention and compaction removed. */
+    Map<String, Long> judge(Anomalies anomalies) {
+        history.complete();
+        CHECKS.forEach(check -> check.judge(history, anomalies));
+        Map<String, Long> counts = new TreeMap<>(history.counts());
+        for (MixWrite write : history.writes()) {
+            if (isRemoved(write) && (write.keptMs() >= 0 || !write.key().isEmpty())) {
+                counts.merge(write.key().isEmpty() ? "expired" : "compacted", 1L, Long::sum);
+            }
+        }
+        return counts;
+    }
+
+    private boolean isRemoved(MixWrite write) {
+        return write.outcome() == Outcome.OK
+                && history.isCommitted(write)
+                && !history.finalReadings().isEmpty()
+                && history.finalReadings().stream()
+                        .noneMatch(reading -> reading.values().containsKey(write.value()));
+    }
+}

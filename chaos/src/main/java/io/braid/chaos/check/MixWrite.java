@@ -1,0 +1,55 @@
+package io.braid.chaos.check;
+
+import io.braid.chaos.history.Op;
+import io.braid.chaos.history.Outcome;
+import io.braid.chaos.history.Value;
+
+/**
+ * A {@code write} event of the feature mix.
+ *
+ * @param offset as acknowledged, or -1
+ * @param transaction empty outside a transaction
+ * @param key empty unless the topic is compacted
+ * @param ifEnd the condition of a conditional append, or -1
+ * @param keptMs least time for which retention keeps the record, or -1 for no limit; 0 for a tombstone
+ */
+record MixWrite(
+        long value,
+        String process,
+        String topic,
+        int partition,
+        long startMs,
+        long endMs,
+        Outcome outcome,
+        long offset,
+        String transaction,
+        String key,
+        long ifEnd,
+        long keptMs) {
+
+    static MixWrite of(Op.Event event) {
+        return new MixWrite(
+                Value.parse(event.string("v")),
+                event.process().intern(),
+                event.string("topic").intern(),
+                (int) event.number("k"),
+                event.number("s"),
+                event.atMs(),
+                Outcome.parse(event.string("r")),
+                event.number("o"),
+                event.has("transaction") ? event.string("transaction") : "",
+                event.has("key") ? event.string("key") : "",
+                event.has("if-end") ? event.number("if-end") : -1,
+                event.has("kept-ms") ? event.number("kept-ms") : -1);
+    }
+
+    String topicPartition() {
+        return topic + "-" + partition;
+    }
+
+    @Override
+    public String toString() {
+        return "value " + Value.text(value) + " (" + topicPartition() + (offset < 0 ? "" : "@" + offset)
+                + (transaction.isEmpty() ? "" : ", transaction " + transaction) + ", sent at " + startMs + " ms)";
+    }
+}

@@ -1,0 +1,56 @@
+package io.braid.chaos.check;
+
+import io.braid.chaos.history.Outcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks that a partition stores the records of an idempotent producer in the order of sending, without leaving one out. */
+final class SendOrderCheck implements MixCheck {
+
+    @Override
+    public void judge(MixHistory history, Anomalies anomalies) {
+        history.finalReadings().forEach(reading -> judgeOrder(history, reading, anomalies));
+        judgeGaps(history, anomalies);
+    }
+
+    private static void judgeOrder(MixHistory history, MixHistory.FinalReading reading, Anomalies anomalies) {
+        Map<List<Object>, MixWrite> previous = new HashMap<>();
+        // A re-created topic can move to another partition of the view, and partitions have no common order.
+        reading.values().forEach((value, sourcePartition) -> history.write(value)
+                .filter(write -> write.ifEnd() < 0)
+                .ifPresent(write -> {
+                    MixWrite before =
+                            previous.put(List.of(write.process(), write.topicPartition(), sourcePartition), write);
+                    if (before != null && before.value() > write.value()) {
+                        anomalies.add(Anomaly.NONMONOTONIC_SEND, write + " is stored after " + before);
+                    }
+                }));
+    }
+
+    /** Finds a record that was acknowledged while its predecessor, which is not stored, was still in flight. */
+    private static void judgeGaps(MixHistory history, Anomalies anomalies) {
+        Map<List<String>, MixWrite> missing = new HashMap<>();
+        for (MixWrite write : history.writes()) {
+            if (write.ifEnd() >= 0 || !write.transaction().isEmpty()) {
+                continue;
+            }
+            List<String> sender = List.of(write.process(), write.topicPartition());
+            if (write.outcome() == Outcome.OK) {
+                MixWrite before = missing.remove(sender);
+                if (before != null && write.endMs() < before.endMs()) {
+                    anomalies.add(Anomaly.SEND_GAP, write + " overtook " + before + ", which is not stored");
+                }
+            } else if (isAbsent(history, write)) {
+                missing.putIfAbsent(sender, write);
+            }
+        }
+    }
+
+    private static boolean isAbsent(MixHistory history, MixWrite write) {
+        return !history.sightings().containsKey(write.value())
+                && history.finalReadings().stream()
+                        .anyMatch(reading -> write.topic().startsWith(reading.prefix())
+                                && reading.atMs() < history.keptUntilMs(write));
+    }
+}

@@ -1,0 +1,286 @@
+package io.braid.chaos.cluster;
+
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.Commands;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Nodes of Braid, each started by {@code bin/braid start}; the first three (or fewer) are controllers too. */
+public final class BraidMachines extends LocalCluster implements Machines {
+    private static final Duration COMMAND = Duration.ofSeconds(60);
+    private static final Duration ADMITTED = Duration.ofMinutes(3);
+    private static final Duration COPIED = Duration.ofMinutes(3);
+
+    private final Setup setup;
+    private final Ports ports;
+    private final Proxies proxies = new Proxies();
+    private final Set<Integer> controllers = new TreeSet<>();
+    private final SmallDisk smallDisk;
+    private final Optional<FaultyGateway> faulty;
+
+    /** What stands behind proxies, and can be cut. */
+    public enum Network {
+        NOTHING,
+        /** What nodes say to each other. */
+        NODES,
+        /** That, and what clients say. */
+        ALL
+    }
+
+    /** Listeners by which a client has the whole cluster. */
+    public enum Gateways {
+        NONE,
+        /** One in each node. */
+        SOUND,
+        /** The same behind a {@link FaultyGateway}. */
+        FAULTY
+    }
+
+    /**
+     * How the nodes are to be.
+     *
+     * @param command bin/braid
+     * @param directory for their data and output
+     * @param heap of each, as -Xmx takes it
+     * @param cuttable which part of the network can be cut
+     * @param smallDiskMib size of the disk of the last node, where it may be mounted; 0 for an ordinary directory
+     * @param gateways what clients that reach one node only find
+     * @param settings of every node
+     */
+    public record Setup(
+            Path command,
+            Path directory,
+            int nodes,
+            String heap,
+            Network cuttable,
+            int smallDiskMib,
+            Gateways gateways,
+            Map<String, String> settings) {
+        public Setup {
+            settings = Map.copyOf(settings);
+        }
+    }
+
+    public BraidMachines(Setup setup) throws IOException, InterruptedException {
+        this(setup, Ports.free(setup.nodes()));
+    }
+
+    private BraidMachines(Setup setup, Ports ports) throws IOException, InterruptedException {
+        super(BraidNodes.cluster(
+                new BraidNodes.Setup(setup.command(), setup.directory(), setup.nodes(), setup.heap(), setup.settings()),
+                ports,
+                node -> setup.cuttable() == Network.NOTHING ? "127.0.0.1" : Proxies.host(node),
+                node -> setup.cuttable() == Network.ALL ? Proxies.host(node) : "127.0.0.1",
+                node -> switch (setup.gateways()) {
+                    case NONE -> "";
+                    case SOUND -> "127.0.0.1";
+                    case FAULTY -> Proxies.host(node);
+                }));
+        this.setup = setup;
+        this.ports = ports;
+        this.faulty = setup.gateways() == Gateways.FAULTY
+                ? Optional.of(new FaultyGateway(ports, setup.nodes()))
+                : Optional.empty();
+        this.smallDisk = new SmallDisk(data(setup.nodes()), setup.smallDiskMib());
+        IntStream.rangeClosed(1, BraidNodes.controllers(setup.nodes())).forEach(controllers::add);
+        for (int node = 1; node <= setup.nodes() && setup.cuttable() != Network.NOTHING; node++) {
+            proxies.add(node, Links.Lane.BROKER, ports.of(node, Ports.BROKER));
+            proxies.add(node, Links.Lane.CONTROLLER, ports.of(node, Ports.CONTROLLER));
+            proxies.add(node, Links.Lane.RAFT, ports.of(node, Ports.RAFT));
+            if (setup.cuttable() == Network.ALL) {
+                proxies.add(node, Links.Lane.KAFKA, ports.of(node, Ports.KAFKA));
+            }
+        }
+    }
+
+    /** Whether network faults can be made on this machine: it must tell whose a connection is, and have all of 127/8. */
+    public static boolean networkCanBeCut() {
+        return SocketOwners.available() && System.getProperty("os.name").equals("Linux");
+    }
+
+    // ---- faults
+
+    /** What is between the nodes; without effect unless the network can be cut. */
+    @Override
+    public Links links() {
+        return proxies.links();
+    }
+
+    /** Closes all connections between two nodes. */
+    public void drop(int a, int b) {
+        proxies.drop(a, b);
+    }
+
+    /** Removes all data of a node that does not run. */
+    public void wipe(int node) throws IOException {
+        if (runs(node)) {
+            throw new IllegalStateException("node " + node + " runs");
+        }
+        for (int attempt = 0; ; attempt++) {
+            try {
+                smallDisk.clearOrRemove(data(node));
+                return;
+            } catch (IOException e) {
+                if (attempt == 3) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Removes its data; a controller comes back by {@code bin/braid quorum replace}. */
+    @Override
+    public void startEmpty(int node) throws IOException, InterruptedException {
+        wipe(node);
+        if (controllers.contains(node)) {
+            insist("quorum", "replace", Integer.toString(node));
+        }
+        launch(node, later(node));
+    }
+
+    /** By {@code quorum remove} and {@code add}, {@code shards drain} and {@code brokers remove}. */
+    @Override
+    public void replace(int gone, int successor) throws IOException, InterruptedException {
+        insist("quorum", "remove", Integer.toString(gone));
+        controllers.remove(gone);
+        insist("quorum", "add", BraidNodes.voters(ports, List.of(successor)));
+        controllers.add(successor);
+        launch(successor, later(successor));
+        if (!awaitReady(successor, COPIED)) {
+            throw new IOException("node " + successor + " does not come to serve: see " + log(successor));
+        }
+        operateOrFail("shards", "drain", Integer.toString(gone), "--wait");
+        operateOrFail("brokers", "remove", Integer.toString(gone));
+    }
+
+    /** What a node that became a controller later is told besides. */
+    private List<String> later(int node) {
+        return node <= BraidNodes.controllers(setup.nodes())
+                ? List.of()
+                : List.of(
+                        "--set",
+                        "process.roles=broker,controller",
+                        "--set",
+                        "controller.quorum.voters=" + BraidNodes.voters(ports, controllers));
+    }
+
+    private void operateOrFail(String... command) throws IOException, InterruptedException {
+        must(operate(List.of(command), COPIED), command);
+    }
+
+    /** Asks the controllers for a change until they make it: none may lead for a while. */
+    private void insist(String... command) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + ADMITTED.toNanos();
+        Commands.Outcome outcome = quorum(List.of(command));
+        while (!outcome.ok() && System.nanoTime() < deadlineNs) {
+            Thread.sleep(200);
+            outcome = quorum(List.of(command));
+        }
+        must(outcome, command);
+    }
+
+    private static void must(Commands.Outcome outcome, String... command) throws IOException {
+        if (!outcome.ok()) {
+            throw new IOException(
+                    "braid " + String.join(" ", command) + " ended with " + outcome.status() + ": " + outcome.output());
+        }
+    }
+
+    /**
+     * Leaves the last node no room to write: fills its small disk or, where none could be mounted, starts it again with a
+     * limit that its disk does not meet.
+     *
+     * @return how it was done
+     */
+    @Override
+    public String fillDisk() throws IOException, InterruptedException {
+        if (smallDisk.mounted()) {
+            smallDisk.fill();
+            return "filled";
+        }
+        int node = size();
+        stop(node);
+        launch(node, List.of("--set", "log.min.free.bytes=" + Long.MAX_VALUE / 2));
+        return "started with a limit above all there is, as no disk can be mounted here";
+    }
+
+    @Override
+    public void emptyDisk() throws IOException, InterruptedException {
+        if (smallDisk.mounted()) {
+            smallDisk.release();
+        } else {
+            stop(size());
+            launch(size());
+        }
+    }
+
+    /** Runs {@code bin/braid} with the address of a controller that runs. */
+    Commands.Outcome quorum(List<String> arguments) throws IOException, InterruptedException {
+        int controller = controllers.stream()
+                .filter(id -> runs(id) && !paused(id))
+                .findFirst()
+                .orElse(1);
+        List<String> all = new ArrayList<>(arguments);
+        all.addAll(List.of("--controller", "127.0.0.1:" + ports.of(controller, Ports.CONTROLLER)));
+        return braid(all);
+    }
+
+    /** Runs {@code bin/braid} with the addresses of the brokers that run. */
+    Commands.Outcome operate(List<String> arguments) throws IOException, InterruptedException {
+        return operate(arguments, COMMAND);
+    }
+
+    private Commands.Outcome operate(List<String> arguments, Duration timeout)
+            throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(arguments);
+        all.addAll(List.of("--bootstrap", running()));
+        return braid(all, timeout);
+    }
+
+    /** The addresses that an operator would name; of all nodes where none runs. */
+    private String running() {
+        String running = IntStream.rangeClosed(1, size())
+                .filter(id -> runs(id) && !paused(id))
+                .mapToObj(id -> "127.0.0.1:" + ports.of(id, Ports.KAFKA))
+                .collect(Collectors.joining(","));
+        return running.isEmpty() ? bootstrap() : running;
+    }
+
+    /** Runs {@code bin/braid}. */
+    Commands.Outcome braid(List<String> arguments) throws IOException, InterruptedException {
+        return braid(arguments, COMMAND);
+    }
+
+    Commands.Outcome braid(List<String> arguments, Duration timeout) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(setup.command().toString()));
+        command.addAll(arguments);
+        return Commands.run(timeout, command, Map.of("BRAID_BUILD", "off"));
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        faulty.ifPresent(FaultyGateway::close);
+        proxies.close();
+        smallDisk.close();
+    }
+
+    // ---- how they are started
+
+    @Override
+    public void launch(int node, List<String> more) throws IOException {
+        super.launch(node, more);
+        proxies.launched(node, pid(node));
+    }
+}

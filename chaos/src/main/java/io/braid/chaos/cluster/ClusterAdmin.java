@@ -1,0 +1,224 @@
+package io.braid.chaos.cluster;
+
+import io.braid.perf.measure.Brokers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+/** What a run asks a cluster as an administrator. Every call waits a limited time; used by one thread. */
+public final class ClusterAdmin implements AutoCloseable {
+    private static final long CALL_SECONDS = 15;
+    private static final Duration CREATION = Duration.ofMinutes(2);
+    /** A controller that its leader has not heard for so long is away. */
+    private static final long HEARD_MS = 3_000;
+
+    private final Admin admin;
+    private final List<String> ignoredPrefixes = new ArrayList<>();
+
+    public ClusterAdmin(Brokers brokers) {
+        Map<String, Object> settings = brokers.forKafka();
+        settings.put("client.id", "chaos-admin");
+        settings.put("request.timeout.ms", 5_000);
+        settings.put("default.api.timeout.ms", 10_000);
+        admin = Admin.create(settings);
+    }
+
+    /** Excludes topics from {@link #awaitInSync} that may be deleted at any moment. Other topics must cover their shards. */
+    public void ignoreTopics(String prefix) {
+        ignoredPrefixes.add(prefix);
+    }
+
+    /** Makes the topic of the run; nodes that have just started may take their time. */
+    public void createTopic(String topic, int partitions, int replicas, int minInSync) throws InterruptedException {
+        NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.of((short) replicas))
+                .configs(Map.of("min.insync.replicas", Integer.toString(minInSync)));
+        long deadlineNs = System.nanoTime() + CREATION.toNanos();
+        while (!ask(admin.createTopics(List.of(wanted)).all()).done()) {
+            if (partitions(Set.of(topic)).size() == partitions) {
+                return; // only the answer was late
+            }
+            if (System.nanoTime() > deadlineNs) {
+                throw new KafkaException("the topic " + topic + " could not be made");
+            }
+            Thread.sleep(200);
+        }
+    }
+
+    /**
+     * Waits until every partition of a topic has committed records.
+     *
+     * @return whether it came to that in this time
+     */
+    public boolean awaitWritten(String topic, int partitions, Duration timeout) throws InterruptedException {
+        Map<TopicPartition, OffsetSpec> latest = IntStream.range(0, partitions)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (System.nanoTime() < deadlineNs) {
+            if (ask(admin.listOffsets(latest).all())
+                    .value()
+                    .filter(ends -> ends.values().stream().allMatch(end -> end.offset() > 0))
+                    .isPresent()) {
+                return true;
+            }
+            Thread.sleep(100);
+        }
+        return false;
+    }
+
+    /** The node whose controller leads, if anyone knows. */
+    public Optional<Integer> controllerLeader() throws InterruptedException {
+        return ask(admin.describeMetadataQuorum().quorumInfo())
+                .value()
+                .map(quorum -> quorum.leaderId())
+                .filter(id -> id > 0);
+    }
+
+    /** The nodes that lead partitions of the topic, once for each. */
+    public List<Integer> leaders(String topic) throws InterruptedException {
+        return partitions(Set.of(topic)).stream()
+                .filter(partition -> partition.leader() != null)
+                .map(partition -> partition.leader().id())
+                .collect(Collectors.toList());
+    }
+
+    /** Those who are in sync with a leader, for each partition that this node leads. */
+    public List<Set<Integer>> inSyncWhereLeading(String topic, int node) throws InterruptedException {
+        return partitions(Set.of(topic)).stream()
+                .filter(partition ->
+                        partition.leader() != null && partition.leader().id() == node)
+                .map(partition -> partition.isr().stream().map(n -> n.id()).collect(Collectors.toSet()))
+                .collect(Collectors.toList());
+    }
+
+    /** Gives each partition to its preferred leader, or to any replica that is there, in sync or not. */
+    public void elect(ElectionType type) throws InterruptedException {
+        ask(admin.electLeaders(type, null).all());
+    }
+
+    /**
+     * Waits until every partition of every topic has a leader and all its replicas in sync.
+     *
+     * @return what was missing at the end of the time; empty when all is well
+     */
+    public Optional<String> awaitInSync(Duration timeout) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        Optional<String> missing = missing();
+        while (missing.isPresent() && System.nanoTime() < deadlineNs) {
+            Thread.sleep(100);
+            missing = missing();
+        }
+        return missing;
+    }
+
+    /**
+     * Waits until the controllers are these and no others, one leads, and all of them have what it has.
+     *
+     * @return what was missing at the end of the time; empty when all is well
+     */
+    public Optional<String> awaitControllers(Set<Integer> wanted, Duration timeout) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        long goal = Long.MAX_VALUE;
+        while (true) {
+            Optional<QuorumInfo> quorum =
+                    ask(admin.describeMetadataQuorum().quorumInfo()).value();
+            if (quorum.isPresent()) {
+                goal = Math.min(goal, quorum.get().highWatermark());
+            }
+            Optional<String> missing = missing(quorum, wanted, goal);
+            if (missing.isEmpty() || System.nanoTime() > deadlineNs) {
+                return missing;
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    private static Optional<String> missing(Optional<QuorumInfo> quorum, Set<Integer> wanted, long goal) {
+        if (quorum.isEmpty() || quorum.get().leaderId() <= 0) {
+            return Optional.of("no controller leads");
+        }
+        long recentMs = System.currentTimeMillis() - HEARD_MS;
+        List<Integer> there = quorum.get().voters().stream()
+                .filter(voter -> voter.replicaId() == quorum.get().leaderId()
+                        || (voter.logEndOffset() >= goal
+                                && voter.lastFetchTimestamp().orElse(-1) > recentMs))
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .sorted()
+                .toList();
+        return there.equals(wanted.stream().sorted().toList())
+                        && quorum.get().voters().size() == wanted.size()
+                ? Optional.empty()
+                : Optional.of("controllers are to be " + wanted + "; up to date are " + there + " of "
+                        + quorum.get().voters());
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ofSeconds(5));
+    }
+
+    private Optional<String> missing() throws InterruptedException {
+        Optional<Set<String>> topics = ask(admin.listTopics(
+                                new org.apache.kafka.clients.admin.ListTopicsOptions().listInternal(true))
+                        .names())
+                .value();
+        if (topics.isEmpty() || topics.get().isEmpty()) {
+            return Optional.of("topics cannot be listed");
+        }
+        List<String> names = topics.get().stream()
+                .filter(topic -> ignoredPrefixes.stream().noneMatch(topic::startsWith))
+                .toList();
+        Optional<Map<String, TopicDescription>> described =
+                ask(admin.describeTopics(names).allTopicNames()).value();
+        if (described.isEmpty()) {
+            return Optional.of("topics cannot be described");
+        }
+        List<String> lacking = new ArrayList<>();
+        described.get().forEach((topic, description) -> description.partitions().stream()
+                .filter(p -> p.leader() == null || p.isr().size() < p.replicas().size())
+                .forEach(p -> lacking.add(topic + "-" + p.partition() + " leader="
+                        + (p.leader() == null ? "none" : p.leader().id()) + " in-sync="
+                        + p.isr().stream().map(n -> n.id()).collect(Collectors.toList()))));
+        return lacking.isEmpty()
+                ? Optional.empty()
+                : Optional.of(lacking.size() + " partitions not in sync: "
+                        + lacking.stream().limit(5).collect(Collectors.joining(", ")));
+    }
+
+    private List<TopicPartitionInfo> partitions(Collection<String> topics) throws InterruptedException {
+        return ask(admin.describeTopics(topics).allTopicNames()).value().stream()
+                .flatMap(described -> described.values().stream())
+                .flatMap(description -> description.partitions().stream())
+                .collect(Collectors.toList());
+    }
+
+    /** @param value empty when the call failed, or when what it gives is nothing */
+    private record Answer<T>(boolean done, Optional<T> value) {}
+
+    private static <T> Answer<T> ask(KafkaFuture<T> future) throws InterruptedException {
+        try {
+            return new Answer<>(true, Optional.ofNullable(future.get(CALL_SECONDS, TimeUnit.SECONDS)));
+        } catch (ExecutionException | TimeoutException e) {
+            return new Answer<>(false, Optional.empty());
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.braid.chaos.cluster;
+
+import io.braid.perf.nodes.Ports;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Stands before the gateways of all nodes and does what none may do: a batch that is not answered soon is sent once more, to whoever leads now. Every
+ * connection has two threads.
+ */
+final class FaultyGateway implements AutoCloseable {
+    /** A healthy leader has answered by then. */
+    private static final long PATIENCE_MS = 500;
+
+    private static final long LOOK_MS = 100;
+    private static final int TIMEOUT_MS = 10_000;
+    private static final short PRODUCE = 0;
+
+    private final Ports ports;
+    private final int nodes;
+    private final List<ServerSocket> listeners = new ArrayList<>();
+    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Held> held = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** A batch that was passed on and is not answered. */
+    private static final class Held {
+        final byte[] frame;
+        final long sinceNs = System.nanoTime();
+
+        Held(byte[] frame) {
+            this.frame = frame;
+        }
+    }
+
+    /** Listens where clients look for the gateways. */
+    FaultyGateway(Ports ports, int nodes) throws IOException {
+        this.ports = ports;
+        this.nodes = nodes;
+        for (int node = 1; node <= nodes; node++) {
+            int port = ports.of(node, Ports.GATEWAY);
+            ServerSocket listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+            listeners.add(listener);
+            String behind = Proxies.host(node);
+            start(() -> accept(listener, new InetSocketAddress(behind, port)));
+        }
+        start(this::sendAgain);
+    }
+
+    private static void start(Runnable task) {
+        Thread thread = new Thread(task, "faulty-gateway");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void accept(ServerSocket listener, InetSocketAddress gateway) {
+        while (!closed) {
+            try {
+                Socket client = listener.accept();
+                open.add(client);
+                start(() -> serve(client, gateway));
+            } catch (IOException e) {
+                return; // closed
+            }
+        }
+    }
+
+    private void serve(Socket client, InetSocketAddress gateway) {
+        Map<Integer, Held> unanswered = new ConcurrentHashMap<>();
+        try (client;
+                Socket server = new Socket()) {
+            server.connect(gateway, TIMEOUT_MS);
+            server.setTcpNoDelay(true);
+            client.setTcpNoDelay(true);
+            open.add(server);
+            start(() -> passAnswers(server, client, unanswered));
+            DataInputStream in = new DataInputStream(client.getInputStream());
+            DataOutputStream out = new DataOutputStream(server.getOutputStream());
+            while (!closed) {
+                byte[] frame = read(in);
+                ByteBuffer header = ByteBuffer.wrap(frame);
+                if (header.getShort(0) == PRODUCE) {
+                    Held batch = new Held(frame);
+                    unanswered.put(header.getInt(2 * Short.BYTES), batch);
+                    held.add(batch);
+                }
+                write(out, frame);
+            }
+        } catch (IOException e) {
+            // One of them has gone: what it left unanswered is held, and sent again.
+        } finally {
+            open.remove(client);
+        }
+    }
+
+    private void passAnswers(Socket server, Socket client, Map<Integer, Held> unanswered) {
+        try (server;
+                client) {
+            DataInputStream in = new DataInputStream(server.getInputStream());
+            DataOutputStream out = new DataOutputStream(client.getOutputStream());
+            while (!closed) {
+                byte[] frame = read(in);
+                Held answered = unanswered.remove(ByteBuffer.wrap(frame).getInt(0));
+                if (answered != null) {
+                    held.remove(answered);
+                }
+                write(out, frame);
+            }
+        } catch (IOException e) {
+            // as above
+        } finally {
+            open.remove(server);
+        }
+    }
+
+    private static byte[] read(DataInputStream in) throws IOException {
+        byte[] frame = new byte[in.readInt()];
+        in.readFully(frame);
+        return frame;
+    }
+
+    private static void write(DataOutputStream out, byte[] frame) throws IOException {
+        out.write(ByteBuffer.allocate(Integer.BYTES + frame.length)
+                .putInt(frame.length)
+                .put(frame)
+                .array());
+        out.flush();
+    }
+
+    // ---- the fault
+
+    private void sendAgain() {
+        while (!closed) {
+            for (Held batch : List.copyOf(held)) {
+                if (System.nanoTime() - batch.sinceNs > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS)
+                        && held.remove(batch)) {
+                    for (int node = 1; node <= nodes; node++) {
+                        InetSocketAddress broker =
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.of(node, Ports.KAFKA));
+                        start(() -> send(broker, batch.frame));
+                    }
+                }
+            }
+            try {
+                TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+
+    /** Whoever does not lead refuses it. */
+    private static void send(InetSocketAddress broker, byte[] frame) {
+        try (Socket socket = new Socket()) {
+            socket.connect(broker, TIMEOUT_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
+            write(new DataOutputStream(socket.getOutputStream()), frame);
+            read(new DataInputStream(socket.getInputStream()));
+        } catch (IOException e) {
+            // This one gets no second copy.
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        listeners.forEach(FaultyGateway::close);
+        open.forEach(FaultyGateway::close);
+    }
+
+    private static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // It is given up in any case.
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.braid.chaos.cluster;
+
+import io.braid.perf.nodes.KafkaNodes;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Ports;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Nodes of Apache Kafka behind proxies, in a quorum whose controllers may change (KIP-853): one that comes without data, or new,
+ * joins by itself.
+ */
+public final class KafkaMachines extends LocalCluster implements Machines {
+    private static final Duration COPIED = Duration.ofMinutes(3);
+    private static final List<String> JOINS = List.of("--no-initial-controllers");
+
+    private final KafkaNodes.Setup setup;
+    private final Proxies proxies = new Proxies();
+    private final SmallDisk smallDisk;
+
+    /**
+     * @param first nodes 1 to this make the first quorum
+     * @param smallDiskMib size of the disk of the last node, where it may be mounted; 0 for an ordinary directory
+     */
+    public KafkaMachines(KafkaNodes.Setup setup, int first, int smallDiskMib) throws IOException, InterruptedException {
+        this(setup, first, smallDiskMib, Ports.free(setup.nodes()));
+    }
+
+    private KafkaMachines(KafkaNodes.Setup setup, int first, int smallDiskMib, Ports ports)
+            throws IOException, InterruptedException {
+        super(KafkaNodes.changing(setup, ports, Proxies::host));
+        this.setup = setup;
+        this.smallDisk = new SmallDisk(data(setup.nodes()), smallDiskMib);
+        String quorum = IntStream.rangeClosed(1, first)
+                .mapToObj(id -> id + "@127.0.0.1:" + ports.of(id, Ports.CONTROLLER) + ":" + Uuid.randomUuid())
+                .collect(Collectors.joining(","));
+        for (int node = 1; node <= setup.nodes(); node++) {
+            KafkaNodes.format(setup, node, node <= first ? List.of("--initial-controllers", quorum) : JOINS);
+            proxies.add(node, Links.Lane.KAFKA, ports.of(node, Ports.KAFKA));
+            proxies.add(node, Links.Lane.CONTROLLER, ports.of(node, Ports.CONTROLLER));
+        }
+    }
+
+    @Override
+    public Links links() {
+        return proxies.links();
+    }
+
+    @Override
+    public void launch(int node, List<String> more) throws IOException {
+        super.launch(node, more);
+        proxies.launched(node, pid(node));
+    }
+
+    @Override
+    public String fillDisk() throws IOException {
+        if (!smallDisk.mounted()) {
+            return "";
+        }
+        smallDisk.fill();
+        return "filled";
+    }
+
+    @Override
+    public void emptyDisk() throws IOException {
+        smallDisk.release();
+    }
+
+    @Override
+    public void startEmpty(int node) throws IOException, InterruptedException {
+        smallDisk.clearOrRemove(data(node));
+        KafkaNodes.format(setup, node, JOINS);
+        launch(node);
+    }
+
+    @Override
+    public void replace(int gone, int successor) throws IOException, InterruptedException {
+        try (KafkaReplacement replacement = new KafkaReplacement(bootstrap())) {
+            replacement.removeController(gone, COPIED);
+            launch(successor);
+            if (!awaitReady(successor, COPIED)) {
+                throw new IOException("node " + successor + " does not come to serve: see " + log(successor));
+            }
+            replacement.moveReplicas(gone, successor, COPIED);
+            replacement.forget(gone);
+        }
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        proxies.close();
+        smallDisk.close();
+    }
+}

@@ -1,0 +1,98 @@
+package io.braid.chaos.cluster;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+
+/** What an operator of Apache Kafka asks for to put one node in the place of another. Used by one thread. */
+final class KafkaReplacement implements AutoCloseable {
+    private static final long CALL_SECONDS = 60;
+
+    private final Admin admin;
+
+    KafkaReplacement(String bootstrap) {
+        admin = Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000));
+    }
+
+    /** Asks until it is no voter any more: a leader that is new, or slow, says that it took too long. */
+    void removeController(int node, Duration timeout) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                Optional<QuorumInfo.ReplicaState> voter =
+                        ask(admin.describeMetadataQuorum().quorumInfo()).voters().stream()
+                                .filter(each -> each.replicaId() == node)
+                                .findFirst();
+                if (voter.isEmpty()) {
+                    return;
+                }
+                ask(admin.removeRaftVoter(node, voter.get().replicaDirectoryId())
+                        .all());
+            } catch (IOException e) {
+                if (System.nanoTime() > deadlineNs) {
+                    throw e;
+                }
+                Thread.sleep(200);
+            }
+        }
+    }
+
+    /** Returns when nothing moves any more. */
+    void moveReplicas(int from, int to, Duration timeout) throws IOException, InterruptedException {
+        Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
+        var topics =
+                ask(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        for (TopicDescription topic :
+                ask(admin.describeTopics(topics).allTopicNames()).values()) {
+            topic.partitions().forEach(partition -> {
+                List<Integer> replicas =
+                        partition.replicas().stream().map(n -> n.id()).collect(Collectors.toList());
+                if (replicas.remove((Integer) from)) {
+                    replicas.add(to);
+                    moves.put(
+                            new TopicPartition(topic.name(), partition.partition()),
+                            Optional.of(new NewPartitionReassignment(replicas)));
+                }
+            });
+        }
+        ask(admin.alterPartitionReassignments(moves).all());
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (!ask(admin.listPartitionReassignments().reassignments()).isEmpty()) {
+            if (System.nanoTime() > deadlineNs) {
+                throw new IOException("replicas still move from " + from + " to " + to);
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    void forget(int node) throws IOException, InterruptedException {
+        ask(admin.unregisterBroker(node).all());
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ofSeconds(5));
+    }
+
+    private static <T> T ask(KafkaFuture<T> future) throws IOException, InterruptedException {
+        try {
+            return future.get(CALL_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(e);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.braid.chaos.load;
+
+import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
+import io.braid.chaos.history.Outcome;
+import io.braid.chaos.history.Value;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** One transaction after the other on a thread of its own: a record to each of some partitions, most committed, some aborted. */
+public final class TransactionWriter implements Runnable {
+    private static final int BYTES = 100;
+    private static final int PAUSE_MS = 100;
+
+    private final TransactionalLoad load;
+    private final HistoryFile history;
+    private final int number;
+    private final Random random;
+    private volatile boolean stopping;
+
+    /** @param number never used before in this history */
+    TransactionWriter(TransactionalLoad load, HistoryFile history, int number, long seed) {
+        this.load = load;
+        this.history = history;
+        this.number = number;
+        this.random = new Random(seed);
+    }
+
+    void stop() {
+        stopping = true;
+    }
+
+    @Override
+    public void run() {
+        int sequence = 0;
+        while (!stopping) {
+            try (KafkaProducer<byte[], byte[]> producer = load.producer(name())) {
+                producer.initTransactions();
+                boolean goesOn = true;
+                while (goesOn && !stopping) {
+                    goesOn = write(producer, Value.of(number, sequence++));
+                    TransactionalLoad.pause(PAUSE_MS);
+                }
+            } catch (KafkaException e) {
+                history.note(Op.Note.Kind.ERROR, name(), Errors.text(e));
+                TransactionalLoad.pause(PAUSE_MS);
+            }
+        }
+    }
+
+    private String name() {
+        return "t" + number;
+    }
+
+    /** One transaction; false when the producer cannot go on. */
+    private boolean write(KafkaProducer<byte[], byte[]> producer, long value) {
+        List<Integer> partitions = IntStream.range(0, TransactionalLoad.PARTITIONS)
+                .filter(partition -> random.nextInt(3) > 0)
+                .boxed()
+                .toList();
+        if (partitions.isEmpty()) {
+            return true;
+        }
+        boolean commits = random.nextInt(4) > 0;
+        long sentMs = history.nowMs();
+        boolean asked = false;
+        try {
+            producer.beginTransaction();
+            for (int partition : partitions) {
+                var unused =
+                        producer.send(new ProducerRecord<>(load.written(), partition, null, Payload.of(value, BYTES)));
+            }
+            if (commits) {
+                producer.flush();
+                asked = true;
+                commit(producer);
+            } else {
+                producer.abortTransaction();
+            }
+            ended(value, sentMs, partitions, commits ? Outcome.OK : Outcome.FAIL, "");
+            return true;
+        } catch (KafkaException e) {
+            // Nobody but this producer could have committed it.
+            ended(value, sentMs, partitions, asked ? Outcome.INFO : Outcome.FAIL, Errors.text(e));
+            return false;
+        }
+    }
+
+    /** An answer that comes late is asked for again. */
+    public static void commit(KafkaProducer<byte[], byte[]> producer) {
+        for (int tries = 0; ; tries++) {
+            try {
+                producer.commitTransaction();
+                return;
+            } catch (TimeoutException e) {
+                if (tries == 10) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void ended(long value, long sentMs, List<Integer> partitions, Outcome outcome, String error) {
+        history.add(new Op.Transaction(history.nowMs(), sentMs, name(), value, partitions, outcome, error));
+    }
+}

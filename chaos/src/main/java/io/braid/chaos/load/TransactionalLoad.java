@@ -1,0 +1,228 @@
+package io.braid.chaos.load;
+
+import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * Transactions of a run, by kafka-clients: two producers write them to a topic of their own, two members of a group make results
+ * of them in another one, exactly once. Used by one thread; each client has its own.
+ */
+public final class TransactionalLoad implements AutoCloseable {
+    static final int PARTITIONS = 6;
+    static final String GROUP = "group-transactions";
+    private static final int CLIENTS = 2;
+    /** Beyond the numbers of all other producers of a history. */
+    private static final int FIRST_NUMBER = 60_000;
+
+    private final String bootstrap;
+    private final String topic;
+    private final HistoryFile history;
+    private final List<TransactionWriter> writers = new ArrayList<>();
+    private final List<Transformer> transformers = new ArrayList<>();
+    private final List<Thread> writing = new ArrayList<>();
+    private final List<Thread> transforming = new ArrayList<>();
+    /** Offsets of the last records that were read at the end. */
+    private final Map<TopicPartition, Long> lastRecord = new HashMap<>();
+
+    /** @param topic begins the names of its topics */
+    public TransactionalLoad(String bootstrap, String topic, HistoryFile history, long seed) {
+        this.bootstrap = bootstrap;
+        this.topic = topic;
+        this.history = history;
+        for (int i = 0; i < CLIENTS; i++) {
+            writers.add(new TransactionWriter(this, history, FIRST_NUMBER + i, seed + i));
+            transformers.add(new Transformer(this, history, "x" + i, seed + CLIENTS + i));
+        }
+    }
+
+    /** The topics, each with {@link #PARTITIONS} partitions, which must be there before {@link #start}. */
+    public List<String> topics() {
+        return List.of(written(), made());
+    }
+
+    public int partitions() {
+        return PARTITIONS;
+    }
+
+    String written() {
+        return topic + "-transactions";
+    }
+
+    String made() {
+        return topic + "-results";
+    }
+
+    public void start() {
+        writers.forEach(writer -> writing.add(start(writer)));
+        transformers.forEach(transformer -> transforming.add(start(transformer)));
+    }
+
+    private Thread start(Runnable client) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        client.run();
+                    } catch (RuntimeException | Error e) {
+                        history.note(Op.Note.Kind.STUCK, "transactions", "a client ended: " + Errors.text(e));
+                    }
+                },
+                "chaos-transactions");
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    /** With all faults mended: ends the producers, waits until there is a result of everything, and reads both topics to their ends. */
+    public void readAll(Duration timeout) {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        writers.forEach(TransactionWriter::stop);
+        writing.forEach(TransactionalLoad::join);
+        try (KafkaConsumer<byte[], byte[]> reader = consumer(Op.FINAL_READER, GROUP)) {
+            read(reader, written(), false, deadlineNs);
+            while (!isTransformed(reader)) {
+                if (System.nanoTime() > deadlineNs) {
+                    history.note(Op.Note.Kind.STUCK, GROUP, "does not come to the end of " + written());
+                    break;
+                }
+                pause(200);
+            }
+            transformers.forEach(Transformer::stop);
+            transforming.forEach(TransactionalLoad::join);
+            read(reader, made(), true, System.nanoTime() + timeout.toNanos());
+        }
+    }
+
+    /** Whether the group has committed offsets at the end of everything that the reader has read. */
+    private boolean isTransformed(KafkaConsumer<byte[], byte[]> reader) {
+        try {
+            Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(Set.copyOf(partitions(written())));
+            // A transaction's end takes an offset too, which is read past but not committed.
+            return reader.assignment().stream()
+                    .allMatch(partition -> lastRecord.getOrDefault(partition, -1L)
+                            < (committed.get(partition) == null
+                                    ? 0
+                                    : committed.get(partition).offset()));
+        } catch (KafkaException e) {
+            return false;
+        }
+    }
+
+    private void read(KafkaConsumer<byte[], byte[]> reader, String from, boolean results, long deadlineNs) {
+        Map<Integer, List<Long>> found = new TreeMap<>();
+        List<TopicPartition> all = partitions(from);
+        try (KafkaConsumer<byte[], byte[]> any = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", bootstrap), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            reader.assign(all);
+            reader.seekToBeginning(all);
+            Map<TopicPartition, Long> ends = any.endOffsets(all);
+            while (all.stream().anyMatch(partition -> reader.position(partition) < ends.get(partition))) {
+                if (System.nanoTime() > deadlineNs) {
+                    history.note(
+                            Op.Note.Kind.STUCK, Op.FINAL_READER, "an open transaction holds up readers of " + from);
+                    break;
+                }
+                reader.poll(Duration.ofMillis(200)).forEach(record -> keep(record, found));
+            }
+        } catch (KafkaException e) {
+            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, from + " cannot be read: " + Errors.text(e));
+        }
+        found.forEach((partition, values) -> history.add(new Op.Found(history.nowMs(), results, partition, values)));
+    }
+
+    private void keep(ConsumerRecord<byte[], byte[]> record, Map<Integer, List<Long>> found) {
+        OptionalLong value = Payload.read(record.value());
+        if (value.isPresent()) {
+            found.computeIfAbsent(record.partition(), p -> new ArrayList<>()).add(value.getAsLong());
+        } else {
+            history.note(
+                    Op.Note.Kind.CORRUPT,
+                    Op.FINAL_READER,
+                    record.topic() + "-" + record.partition() + " offset " + record.offset() + " holds other bytes");
+        }
+        lastRecord.put(new TopicPartition(record.topic(), record.partition()), record.offset());
+    }
+
+    private static List<TopicPartition> partitions(String of) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> new TopicPartition(of, partition))
+                .collect(Collectors.toList());
+    }
+
+    /** Ends all clients, whatever they do. */
+    @Override
+    public void close() {
+        writers.forEach(TransactionWriter::stop);
+        transformers.forEach(Transformer::stop);
+        writing.forEach(TransactionalLoad::join);
+        transforming.forEach(TransactionalLoad::join);
+    }
+
+    // ---- clients
+
+    KafkaProducer<byte[], byte[]> producer(String transactionalId) {
+        Map<String, Object> settings = common(transactionalId);
+        settings.put("transactional.id", transactionalId);
+        settings.put("transaction.timeout.ms", 15_000);
+        settings.put("max.block.ms", 10_000);
+        settings.put("delivery.timeout.ms", 60_000);
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    KafkaConsumer<byte[], byte[]> consumer(String name, String group) {
+        Map<String, Object> settings = common(name);
+        settings.put("group.id", group);
+        settings.put("session.timeout.ms", 6_000);
+        settings.put("heartbeat.interval.ms", 1_000);
+        settings.put("isolation.level", "read_committed");
+        settings.put("enable.auto.commit", false);
+        settings.put("auto.offset.reset", "earliest");
+        settings.put("default.api.timeout.ms", 15_000);
+        return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    private Map<String, Object> common(String name) {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put("bootstrap.servers", bootstrap);
+        settings.put("client.id", name);
+        settings.put("request.timeout.ms", 8_000);
+        settings.put("metadata.max.age.ms", 10_000);
+        settings.put("reconnect.backoff.max.ms", 500);
+        return settings;
+    }
+
+    // ---- small things
+
+    static void pause(long ms) {
+        try {
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void join(Thread thread) {
+        try {
+            thread.join(120_000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.braid.chaos.mix;
+
+import io.braid.chaos.history.Op;
+import io.braid.chaos.history.Outcome;
+import io.braid.client.producer.AppendConflictException;
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.ProducerRecord;
+import io.braid.client.producer.Serializer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Lets two of Braid's producers race for each offset of a topic, then deletes the topic, re-creates it and races again.
+ *
+ * <p>A broker with stale metadata may still accept records for the deleted topic. The second round therefore uses only offsets
+ * below the end of the first round: the deleted topic rejects them, so an acknowledged record is in the new topic. The deletion
+ * names the topic id, so a delayed request cannot delete the new topic.
+ */
+final class ConditionalAppends implements Workload {
+    private static final int FIRST_ROUND_END = 5;
+    private static final int SECOND_ROUND_END = 3;
+    private static final int MAX_RACES = 20;
+
+    /** The outcome of one append, and the partition's end offset as far as the response reveals it. */
+    private record Result(boolean appended, long end) {}
+
+    private final MixClients clients;
+    private final String name;
+    private final Random random;
+    private int created;
+
+    ConditionalAppends(MixClients clients, String name, Random random) {
+        this.clients = clients;
+        this.name = name;
+        this.random = random;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        try (Producer<byte[], byte[]> direct = producer(MixClients.Route.DIRECT);
+                Producer<byte[], byte[]> forwarded = producer(MixClients.Route.GATEWAY)) {
+            List<Producer<byte[], byte[]>> rivals = List.of(direct, forwarded);
+            while (!clients.stopping()) {
+                String topic = MixTopics.PREFIX + name + "." + created++;
+                if (fill(rivals, topic, FIRST_ROUND_END) && delete(topic)) {
+                    MixTopics.create(clients.admin(), MixTopics.topic(topic, Optional.of(1)));
+                    fill(rivals, topic, SECOND_ROUND_END);
+                }
+            }
+        }
+    }
+
+    /** Returns whether an append at the last offset before {@code end} was acknowledged. */
+    private boolean fill(List<Producer<byte[], byte[]>> rivals, String topic, int end) throws InterruptedException {
+        long next = 0;
+        for (int race = 0; race < MAX_RACES && next < end && !clients.stopping(); race++) {
+            Thread.sleep(10 + random.nextInt(400));
+            int first = random.nextInt(2);
+            CompletableFuture<Result> one = append(rivals.get(first), topic, next);
+            CompletableFuture<Result> other = append(rivals.get(1 - first), topic, next);
+            List<Result> results = List.of(one.join(), other.join());
+            long reported = Math.max(results.get(0).end(), results.get(1).end());
+            if (results.stream().anyMatch(Result::appended)) {
+                if (++next == end) {
+                    return true;
+                }
+            } else if (reported >= 0 && reported <= end) {
+                next = reported;
+            }
+        }
+        return false;
+    }
+
+    private CompletableFuture<Result> append(Producer<byte[], byte[]> producer, String topic, long end) {
+        RecordWrite write = new RecordWrite(clients, name, topic, 0).with("if-end", end);
+        return producer.sendIfEndIs(end, new ProducerRecord<>(topic, 0, null, write.payload()))
+                .handle((metadata, error) -> {
+                    if (error == null) {
+                        write.complete(Outcome.OK, metadata.offset());
+                        return new Result(true, end + 1);
+                    }
+                    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+                        if (cause instanceof AppendConflictException conflict) {
+                            write.complete(Outcome.FAIL, -1);
+                            return new Result(false, conflict.end());
+                        }
+                    }
+                    write.complete(Outcome.INFO, -1);
+                    clients.error(name, error);
+                    return new Result(false, -1);
+                });
+    }
+
+    private boolean delete(String topic) throws InterruptedException {
+        long startMs = clients.history().nowMs();
+        Outcome outcome = Outcome.INFO;
+        try {
+            Uuid id = clients.admin()
+                    .describeTopics(List.of(topic))
+                    .allTopicNames()
+                    .get()
+                    .get(topic)
+                    .topicId();
+            clients.admin()
+                    .deleteTopics(TopicCollection.ofTopicIds(List.of(id)))
+                    .all()
+                    .get();
+            outcome = Outcome.OK;
+        } catch (ExecutionException e) {
+            clients.error(name, e.getCause());
+        }
+        Map<String, Object> fields = Map.of("s", startMs, "topic", topic, "r", outcome.text());
+        clients.history().add(new Op.Event(clients.history().nowMs(), name, "delete-topic", fields));
+        return outcome == Outcome.OK;
+    }
+
+    private Producer<byte[], byte[]> producer(MixClients.Route route) {
+        return Producer.builder(clients.bootstrap(route), Serializer.bytes(), Serializer.bytes())
+                .client(client -> client.clientId(name)
+                        .autoCreateTopics(true)
+                        .requestTimeout(Duration.ofSeconds(8))
+                        .reconnectBackoff(Duration.ofMillis(50), Duration.ofMillis(500)))
+                .deliveryTimeout(Duration.ofSeconds(30))
+                .maxBlock(Duration.ofSeconds(10))
+                .build();
+    }
+}

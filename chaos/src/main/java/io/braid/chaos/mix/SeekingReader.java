@@ -1,0 +1,82 @@
+package io.braid.chaos.mix;
+
+import io.braid.chaos.history.Op;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Follows the end of a view or topic, seeks back in all partitions, reads a few polls there, and resumes. It never seeks beyond
+ * the offsets that it has read, which the checker relies on.
+ */
+final class SeekingReader implements Workload {
+
+    /**
+     * How to read.
+     *
+     * @param fetchBytes limit of a whole fetch response
+     * @param followMs longest time between two seeks back
+     */
+    record Style(String source, String isolation, MixClients.Route route, int fetchBytes, int followMs) {}
+
+    private final MixClients clients;
+    private final String name;
+    private final Style style;
+    private final Random random;
+    private final Map<TopicPartition, Long> furthest = new HashMap<>();
+
+    SeekingReader(MixClients clients, String name, Style style, Random random) {
+        this.clients = clients;
+        this.name = name;
+        this.style = style;
+        this.random = random;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        Map<String, Object> settings = Map.of(
+                "isolation.level", style.isolation(),
+                "fetch.max.bytes", style.fetchBytes(),
+                "max.partition.fetch.bytes", Math.min(style.fetchBytes(), 4_000),
+                "fetch.max.wait.ms", Math.min(style.followMs(), 200));
+        try (RecordingReader reader = new RecordingReader(clients, name, style.route(), settings)) {
+            reader.assign(style.source());
+            while (!clients.stopping()) {
+                follow(reader);
+                reread(reader);
+            }
+        }
+    }
+
+    private void follow(RecordingReader reader) {
+        reader.positions().keySet().forEach(partition -> reader.seek(partition, furthest.getOrDefault(partition, 0L)));
+        long untilMs = clients.history().nowMs() + random.nextInt(style.followMs());
+        while (clients.history().nowMs() < untilMs && !clients.stopping()) {
+            poll(reader);
+        }
+    }
+
+    private void reread(RecordingReader reader) throws InterruptedException {
+        // Offset 0 leads to the oldest records, which retention and compaction are removing.
+        boolean fromStart = random.nextInt(4) > 0;
+        reader.positions()
+                .forEach(
+                        (partition, position) -> reader.seek(partition, fromStart ? 0 : random.nextLong(position + 1)));
+        clients.history().add(new Op.Event(clients.history().nowMs(), name, "seek", Map.of()));
+        for (int polls = 1 + random.nextInt(4); polls > 0; polls--) {
+            poll(reader);
+        }
+        Thread.sleep(20);
+    }
+
+    private void poll(RecordingReader reader) {
+        reader.poll();
+        reader.positions().forEach((partition, position) -> furthest.merge(partition, position, Math::max));
+    }
+}

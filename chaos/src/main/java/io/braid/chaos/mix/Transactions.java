@@ -1,0 +1,187 @@
+package io.braid.chaos.mix;
+
+import io.braid.chaos.history.Op;
+import io.braid.chaos.history.Outcome;
+import io.braid.chaos.history.Value;
+import io.braid.chaos.load.TransactionWriter;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Runs transactions that each span a permanent topic, expiring topics, topics that are about to be deleted as empty, and a
+ * compacted topic, and commit offsets. The producer is idle most of the time, so a fault usually hits the first batches of a transaction, which wait
+ * for the coordinator.
+ */
+final class Transactions implements Workload {
+    private static final int KEYS = 12;
+    /** With this many names, a topic often expires and is deleted between two writes. */
+    private static final int RARE_TOPICS = 40;
+
+    /**
+     * Each transaction commits its offset for this many partitions, in a window that advances by one. A partition is overwritten a
+     * few times and then left alone, so the final offsets reveal a commit that was dropped long before.
+     */
+    private static final int OFFSET_PARTITIONS = 3;
+
+    private record EmptyTopic(String name, long createdMs) {}
+
+    private final MixClients clients;
+    private final String name;
+    private final MixClients.Route route;
+    private final Random random;
+    private final Deque<EmptyTopic> emptyTopics = new ArrayDeque<>();
+    private int created;
+    private long offset = OFFSET_PARTITIONS;
+
+    Transactions(MixClients clients, String name, MixClients.Route route, Random random) {
+        this.clients = clients;
+        this.name = name;
+        this.route = route;
+        this.random = random;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        KafkaProducer<byte[], byte[]> producer = clients.producer(
+                name,
+                route,
+                Map.of(
+                        "transactional.id", name,
+                        "transaction.timeout.ms", 15_000,
+                        "delivery.timeout.ms", 30_000,
+                        "linger.ms", 20,
+                        "retry.backoff.ms", 20));
+        try {
+            producer.initTransactions();
+            while (!clients.stopping()) {
+                transact(producer, chooseWrites(producer));
+                createEmptyTopics();
+                Thread.sleep(200 + random.nextInt(600));
+            }
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    /** Also fetches the metadata of all topics, so that the batches of the transaction leave together. */
+    private List<RecordWrite> chooseWrites(KafkaProducer<byte[], byte[]> producer) {
+        List<RecordWrite> writes = new ArrayList<>();
+        writes.add(write(producer, MixTopics.KEPT_LOG));
+        for (int i = 0; i < 5; i++) {
+            writes.add(write(producer, MixTopics.EXPIRING_LOG));
+        }
+        writes.add(write(producer, MixTopics.EXPIRING + random.nextInt(RARE_TOPICS)));
+        int key = random.nextInt(KEYS);
+        int partitions = producer.partitionsFor(MixTopics.TABLE).size();
+        writes.add(new RecordWrite(clients, name, MixTopics.TABLE, key % partitions)
+                .keyed(name + "/" + key, random.nextInt(4) == 0));
+        long dueMs = clients.history().nowMs() - MixTopics.EMPTY_RETENTION_MS + 600 - random.nextInt(1_200);
+        while (!emptyTopics.isEmpty() && emptyTopics.peek().createdMs() <= dueMs) {
+            writes.add(write(producer, emptyTopics.remove().name()));
+        }
+        return writes;
+    }
+
+    private RecordWrite write(KafkaProducer<byte[], byte[]> producer, String topic) {
+        return new RecordWrite(
+                clients,
+                name,
+                topic,
+                random.nextInt(producer.partitionsFor(topic).size()));
+    }
+
+    private void transact(KafkaProducer<byte[], byte[]> producer, List<RecordWrite> writes) {
+        String id = Value.text(clients.nextValue());
+        Outcome outcome = Outcome.FAIL; // Only a commit request can commit the transaction.
+        long commitMs = -1;
+        offset++;
+        List<Long> partitions = LongStream.range(offset - OFFSET_PARTITIONS, offset)
+                .mapToObj(index -> index % MixTopics.INPUT_PARTITIONS)
+                .toList();
+        try {
+            producer.beginTransaction();
+            for (RecordWrite write : writes) {
+                var unused = write.with("transaction", id).send(producer);
+            }
+            producer.flush();
+            sendOffsets(producer, partitions);
+            if (random.nextInt(3) == 0) {
+                producer.abortTransaction();
+            } else {
+                outcome = Outcome.INFO;
+                commitMs = clients.history().nowMs();
+                TransactionWriter.commit(producer);
+                outcome = Outcome.OK;
+            }
+        } finally {
+            Map<String, Object> fields = new HashMap<>(Map.of("group", name, "k", partitions, "o", offset));
+            fields.putAll(Map.of("transaction", id, "s", commitMs, "r", outcome.text()));
+            clients.history().add(new Op.Event(clients.history().nowMs(), name, "transaction", fields));
+        }
+    }
+
+    @SuppressWarnings("removal") // The group has no consumer that could provide its metadata.
+    private void sendOffsets(KafkaProducer<byte[], byte[]> producer, List<Long> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        partitions.forEach(partition ->
+                offsets.put(new TopicPartition(MixTopics.INPUT, partition.intValue()), new OffsetAndMetadata(offset)));
+        producer.sendOffsetsToTransaction(offsets, new ConsumerGroupMetadata(name));
+    }
+
+    /** The consumer asks for stable offsets, so it waits for transactions that are still ending. */
+    @Override
+    public void readFinalState() {
+        Set<TopicPartition> all = IntStream.range(0, MixTopics.INPUT_PARTITIONS)
+                .mapToObj(partition -> new TopicPartition(MixTopics.INPUT, partition))
+                .collect(Collectors.toSet());
+        List<Long> partitions = new ArrayList<>();
+        List<Long> offsets = new ArrayList<>();
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                clients.consumer(name, route, Map.of("group.id", name, "enable.auto.commit", false))) {
+            consumer.committed(all).forEach((partition, committed) -> {
+                if (committed != null) {
+                    partitions.add((long) partition.partition());
+                    offsets.add(committed.offset());
+                }
+            });
+        }
+        Map<String, Object> fields = Map.of("group", name, "k", partitions, "o", offsets);
+        clients.history().add(new Op.Event(clients.history().nowMs(), name, "group-offsets", fields));
+    }
+
+    /** Does not wait for the result: if the request fails, the producer creates the topics later. */
+    private void createEmptyTopics() {
+        List<String> names = List.of(nextTopic(), nextTopic());
+        clients.admin()
+                .createTopics(names.stream()
+                        .map(topic -> MixTopics.topic(topic, Optional.of(1)))
+                        .toList());
+        names.forEach(
+                topic -> emptyTopics.add(new EmptyTopic(topic, clients.history().nowMs())));
+    }
+
+    private String nextTopic() {
+        return MixTopics.PREFIX + name + "." + created++;
+    }
+}

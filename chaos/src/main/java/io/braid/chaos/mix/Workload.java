@@ -1,0 +1,22 @@
+package io.braid.chaos.mix;
+
+import java.util.concurrent.ExecutionException;
+
+/**
+ * One client of the feature mix. A workload records its operations as events and judges nothing; a check in {@code
+ * io.braid.chaos.check} judges the events.
+ */
+interface Workload {
+
+    /** The process name in the history. */
+    String name();
+
+    /**
+     * Works until {@link MixClients#stopping}. After a {@code KafkaException}, the mix records the error and calls this method
+     * again.
+     */
+    void run() throws InterruptedException;
+
+    /** Records the final state that only this workload knows about. Called after all faults, and again if it throws. */
+    default void readFinalState() throws InterruptedException, ExecutionException {}
+}

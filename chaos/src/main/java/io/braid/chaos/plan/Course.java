@@ -1,0 +1,243 @@
+package io.braid.chaos.plan;
+
+import io.braid.chaos.cluster.Links;
+import io.braid.chaos.cluster.Machines;
+import io.braid.perf.nodes.Commands;
+import io.braid.perf.nodes.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Does what a plan says to a node, and mends it; what was begun is over when a round returns, and nodes may still be starting.
+ * Used by one thread.
+ */
+public final class Course {
+    private static final long KILLED_MS = 5_000;
+    private static final long POWERLESS_MS = 20_000;
+    private static final long SILENT_MS = 25_000;
+    private static final long PAUSED_MS = 70_000;
+    private static final long FULL_MS = 20_000;
+    private static final long OLD_MS = 15_000;
+    private static final Duration COPY = Duration.ofSeconds(60);
+    private static final Duration START = Duration.ofMinutes(2);
+
+    private final Machines machines;
+    private final Set<Integer> members = new TreeSet<>();
+    private final Waiting waiting;
+    private final Consumer<String> notes;
+    private long overNs;
+
+    /** Lets time pass while others are looked after. */
+    public interface Waiting {
+        void pass(long ms) throws InterruptedException;
+    }
+
+    /**
+     * A course over nodes that run.
+     *
+     * @param members the nodes that are in the cluster at first, numbered from 1
+     * @param notes is told each step in one line
+     */
+    public Course(Machines machines, int members, Waiting waiting, Consumer<String> notes) {
+        this.machines = machines;
+        this.waiting = waiting;
+        this.notes = notes;
+        for (int node = 1; node <= members; node++) {
+            this.members.add(node);
+        }
+    }
+
+    /** The nodes that are in the cluster now. */
+    public Set<Integer> members() {
+        return new TreeSet<>(members);
+    }
+
+    /** When the fault of the last round ended, and mending began, as {@link System#nanoTime} tells it. */
+    public long overNs() {
+        return overNs;
+    }
+
+    /**
+     * One round.
+     *
+     * @param victim to which it is done; a full disk has always the last node
+     * @return whether it could be done here
+     * @throws IOException a node cannot be brought back, or replaced
+     */
+    public boolean round(Plan plan, int victim) throws IOException, InterruptedException {
+        switch (plan) {
+            case KILL -> kill(victim);
+            case STOP -> {
+                notes.accept("SIGTERM to node " + victim);
+                machines.stop(victim);
+                launch(victim);
+            }
+            case POWER -> power(victim);
+            case SILENT_NODE -> silence("node " + victim + " and everybody", both(victim, everybodyBut(victim)));
+            case SILENT_LINK ->
+                silence("nodes " + victim + " and " + next(victim), both(victim, List.of(next(victim))));
+            case SILENT_ONE_WAY -> silence("node " + victim + " to the others", from(victim, others(victim)));
+            case SILENT_CLIENTS -> silence("clients and node " + victim, both(victim, List.of(Links.CLIENTS)));
+            case SILENT_ANSWERS -> silence("node " + victim + " to clients", from(victim, List.of(Links.CLIENTS)));
+            case LONG_PAUSE -> {
+                notes.accept("SIGSTOP to node " + victim);
+                machines.pause(victim);
+                waiting.pass(PAUSED_MS);
+                over("SIGCONT to node " + victim);
+                machines.resume(victim);
+            }
+            case FULL_DISK -> {
+                return fillDisk();
+            }
+            case EMPTY_DIRECTORY -> {
+                notes.accept("kill -9 of node " + victim + ", and its data removed");
+                machines.kill(victim);
+                waiting.pass(KILLED_MS);
+                over("starts node " + victim + " without data");
+                machines.startEmpty(victim);
+            }
+            case OLD_DIRECTORY -> rewind(victim);
+            case REPLACE -> {
+                return replace(victim);
+            }
+        }
+        return true;
+    }
+
+    private void over(String note) {
+        notes.accept(note);
+        overNs = System.nanoTime();
+    }
+
+    private void kill(int victim) throws IOException, InterruptedException {
+        notes.accept("kill -9 of node " + victim);
+        machines.kill(victim);
+        waiting.pass(KILLED_MS);
+        launch(victim);
+    }
+
+    private void launch(int node) throws IOException {
+        over("starts node " + node);
+        machines.launch(node);
+    }
+
+    // ---- the network
+
+    private record Way(int from, int to) {}
+
+    private void power(int victim) throws IOException, InterruptedException {
+        notes.accept("node " + victim + " loses power");
+        both(victim, everybodyBut(victim)).forEach(way -> machines.links().silence(way.from(), way.to()));
+        machines.kill(victim);
+        waiting.pass(POWERLESS_MS);
+        machines.links().mendAll();
+        launch(victim);
+    }
+
+    private void silence(String where, List<Way> ways) throws InterruptedException {
+        notes.accept("silence: " + where);
+        ways.forEach(way -> machines.links().silence(way.from(), way.to()));
+        waiting.pass(SILENT_MS);
+        over("packets arrive again");
+        machines.links().mendAll();
+    }
+
+    private static List<Way> from(int node, List<Integer> others) {
+        return others.stream().map(other -> new Way(node, other)).toList();
+    }
+
+    private static List<Way> both(int node, List<Integer> others) {
+        List<Way> ways = new ArrayList<>(from(node, others));
+        others.forEach(other -> ways.add(new Way(other, node)));
+        return ways;
+    }
+
+    private List<Integer> others(int node) {
+        return members.stream().filter(each -> each != node).toList();
+    }
+
+    private List<Integer> everybodyBut(int node) {
+        List<Integer> all = new ArrayList<>(others(node));
+        all.add(Links.CLIENTS);
+        return all;
+    }
+
+    /** The member after a node, in a circle. */
+    public int next(int node) {
+        return members.stream().filter(each -> each > node).findFirst().orElseGet(() -> members.iterator()
+                .next());
+    }
+
+    // ---- disks
+
+    private boolean fillDisk() throws IOException, InterruptedException {
+        String how = machines.fillDisk();
+        if (how.isEmpty()) {
+            notes.accept("no full disk: none can be mounted here, which needs root");
+            return false;
+        }
+        notes.accept("disk of node " + machines.size() + " " + how);
+        waiting.pass(FULL_MS);
+        over("node " + machines.size() + " has room again");
+        machines.emptyDisk();
+        return true;
+    }
+
+    /** The copy is of one moment, as a snapshot of a volume is. */
+    private void rewind(int victim) throws IOException, InterruptedException {
+        Path data = machines.data(victim);
+        Path copy = data.resolveSibling(data.getFileName() + ".copy");
+        machines.pause(victim);
+        copy(data, copy);
+        machines.resume(victim);
+        notes.accept("directory of node " + victim + " copied");
+        waiting.pass(OLD_MS);
+        notes.accept("kill -9 of node " + victim);
+        machines.kill(victim);
+        Directories.remove(data);
+        Files.move(copy, data);
+        over("starts node " + victim + " with the old copy");
+        machines.launch(victim);
+        if (!machines.awaitReady(victim, START) && !machines.runs(victim)) {
+            machines.diedUnasked(); // it says why, and does not guess: as good as to take it
+            notes.accept("node " + victim + " refuses it: " + lastLine(machines.log(victim)));
+            machines.startEmpty(victim);
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException, InterruptedException {
+        Commands.Outcome copied =
+                Commands.run(COPY, List.of("cp", "-a", "--sparse=always", from.toString(), to.toString()), Map.of());
+        if (!copied.ok()) {
+            throw new IOException("no copy of " + from + ": " + copied.output());
+        }
+    }
+
+    private static String lastLine(Path file) throws IOException {
+        String text = Files.readString(file).stripTrailing();
+        return text.substring(text.lastIndexOf('\n') + 1);
+    }
+
+    private boolean replace(int victim) throws IOException, InterruptedException {
+        int successor = members.stream().mapToInt(id -> id).max().orElseThrow() + 1;
+        if (successor > machines.size()) {
+            return false;
+        }
+        notes.accept("kill -9 of node " + victim + ", for good");
+        machines.kill(victim);
+        members.remove(victim);
+        waiting.pass(KILLED_MS);
+        over("node " + successor + " takes the place of " + victim);
+        machines.replace(victim, successor);
+        members.add(successor);
+        return true;
+    }
+}

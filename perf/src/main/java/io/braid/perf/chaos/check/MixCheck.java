@@ -1,8 +1,0 @@
-package io.braid.perf.chaos.check;
-
-/** Judges one property of the feature mix. A check must hold for any timing of clients and nodes. */
-interface MixCheck {
-
-    /** Called once, with the complete history. */
-    void judge(MixHistory history, Anomalies anomalies);
-}
