@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Lints the shell, Python and JavaScript files, and type-checks the web console.
+#   tests/lint.sh [shellcheck] [ruff] [eslint] [tsc]     runs all four by default
+# Requires git, shellcheck, npm, and python3 with venv. Installs the other tools into tests/lint, at the versions pinned there.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+lint=tests/lint
+
+# Prints the tracked and new files that match the given patterns, separated by NUL.
+files() { git ls-files -z --cached --others --exclude-standard -- "$@"; }
+
+# Each installation keeps a copy of its version list, and is repeated when the list changes.
+install_python_tools() {
+  cmp -s $lint/requirements.txt $lint/.venv/.installed && return
+  python3 -m venv --clear $lint/.venv &&
+    $lint/.venv/bin/pip install -q --disable-pip-version-check -r $lint/requirements.txt &&
+    cp $lint/requirements.txt $lint/.venv/.installed
+}
+
+install_node_tools() {
+  cmp -s $lint/package-lock.json $lint/node_modules/.installed && return
+  npm ci --prefix $lint --loglevel=error --ignore-scripts --no-audit --no-fund &&
+    cp $lint/package-lock.json $lint/node_modules/.installed
+}
+
+run() {
+  case $1 in
+    shellcheck) files '*.sh' bin/braid .ci/run deploy/docker/ready | xargs -0 shellcheck --external-sources --source-path=SCRIPTDIR ;;
+    ruff) install_python_tools && files '*.py' | xargs -0 $lint/.venv/bin/ruff check --quiet --no-cache --config $lint/ruff.toml ;;
+    eslint) install_node_tools && files '*.js' | xargs -0 $lint/node_modules/.bin/eslint --config $lint/eslint.config.js --max-warnings 0 ;;
+    tsc) install_node_tools && $lint/node_modules/.bin/tsc --project $lint/tsconfig.json ;;
+    *) echo "unknown tool $1; use shellcheck, ruff, eslint or tsc" >&2; exit 2 ;;
+  esac
+}
+
+[ $# -gt 0 ] || set -- shellcheck ruff eslint tsc
+status=0
+for tool in "$@"; do
+  if run "$tool"; then
+    echo "PASS $tool"
+  else
+    echo "FAIL $tool"
+    status=1
+  fi
+done
+exit $status
