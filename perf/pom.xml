@@ -19,6 +19,7 @@
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
     <!-- Provides the native library that the tools load into a node. -->
     <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

@@ -22,6 +22,7 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-controller-quorum</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-core</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
   </dependencies>

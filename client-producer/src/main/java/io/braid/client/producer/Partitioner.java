@@ -3,6 +3,7 @@ package io.braid.client.producer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.utils.Utils;
 
 /** Chooses the partition of records that name none. Called by the threads that send: must be thread-safe, and quick. */
 @FunctionalInterface
@@ -22,7 +23,7 @@ public interface Partitioner {
      * without a key.
      */
     static Partitioner byKey() {
-        return (topic, key, count) -> key == null ? STICKY : (Murmur2.hash(key) & Integer.MAX_VALUE) % count;
+        return (topic, key, count) -> key == null ? STICKY : Utils.toPositive(Utils.murmur2(key)) % count;
     }
 
     /** One partition after the other, whatever the key; for each topic of its own. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
@@ -109,7 +110,8 @@ class FormatTest {
         for (int length = 0; length < 100; length++) {
             byte[] key = new byte[length];
             random.nextBytes(key);
-            assertThat(Murmur2.hash(key)).isEqualTo(Utils.murmur2(key));
+            assertThat(Partitioner.byKey().partition("t", key, 1000))
+                    .isEqualTo(BuiltInPartitioner.partitionForKey(key, 1000));
         }
     }
 

@@ -1,61 +1,97 @@
 package io.braid.protocol.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Map;
-import java.util.StringJoiner;
 
-/** Writes JSON of maps, iterables, texts, numbers, booleans and null. */
+/**
+ * Serializes maps, iterables, numbers, booleans and null as compact JSON, and any other object as a string. Uses only
+ * Jackson's streaming API, which loads much faster than data binding. Thread-safe.
+ */
 public final class Json {
+    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+            .characterEscapes(new Escapes())
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .build();
 
     private Json() {}
 
     public static String of(Object value) {
-        StringBuilder text = new StringBuilder();
-        write(value, text);
-        return text.toString();
+        StringWriter json = new StringWriter();
+        try (JsonGenerator generator = FACTORY.createGenerator(json)) {
+            write(value, generator);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return escapeUnpairedSurrogates(json.toString());
     }
 
-    private static void write(Object value, StringBuilder text) {
+    /** Appends {@code value} to {@code out} as a quoted JSON string. */
+    public static void quote(String value, StringBuilder out) {
+        out.append(of(value));
+    }
+
+    private static void write(Object value, JsonGenerator generator) throws IOException {
         if (value == null || value instanceof Number || value instanceof Boolean) {
-            text.append(value);
+            generator.writeRawValue(String.valueOf(value));
         } else if (value instanceof Map<?, ?> map) {
-            StringJoiner members = new StringJoiner(",", "{", "}");
-            map.forEach((k, v) -> members.add(of(String.valueOf(k)) + ":" + of(v)));
-            text.append(members);
-        } else if (value instanceof Iterable<?> list) {
-            StringJoiner elements = new StringJoiner(",", "[", "]");
-            list.forEach(e -> elements.add(of(e)));
-            text.append(elements);
-        } else {
-            quote(value.toString(), text);
-        }
-    }
-
-    /** Appends a text with its quotes. */
-    public static void quote(String value, StringBuilder text) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '"' -> text.append("\\\"");
-                case '\\' -> text.append("\\\\");
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                default -> {
-                    if (c < ' ' || c == 0x7f || (Character.isSurrogate(c) && !paired(value, i))) {
-                        text.append(String.format("\\u%04x", (int) c));
-                    } else {
-                        text.append(c);
-                    }
-                }
+            generator.writeStartObject();
+            for (Map.Entry<?, ?> member : map.entrySet()) {
+                generator.writeFieldName(String.valueOf(member.getKey()));
+                write(member.getValue(), generator);
             }
+            generator.writeEndObject();
+        } else if (value instanceof Iterable<?> elements) {
+            generator.writeStartArray();
+            for (Object element : elements) {
+                write(element, generator);
+            }
+            generator.writeEndArray();
+        } else {
+            generator.writeString(value.toString());
         }
-        text.append('"');
     }
 
-    private static boolean paired(String value, int i) {
-        return Character.isHighSurrogate(value.charAt(i))
-                ? i + 1 < value.length() && Character.isLowSurrogate(value.charAt(i + 1))
-                : i > 0 && Character.isHighSurrogate(value.charAt(i - 1));
+    /** Escapes unpaired surrogates, which Jackson passes through although UTF-8 cannot encode them. */
+    private static String escapeUnpairedSurrogates(String json) {
+        if (json.codePoints().noneMatch(Json::isSurrogate)) {
+            return json;
+        }
+        StringBuilder escaped = new StringBuilder();
+        json.codePoints().forEach(c -> escaped.append(isSurrogate(c) ? "\\u%04x".formatted(c) : Character.toString(c)));
+        return escaped.toString();
+    }
+
+    private static boolean isSurrogate(int codePoint) {
+        return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+    }
+
+    /** JSON's standard escapes, except that backspace, form feed and DEL are written in hexadecimal. */
+    private static final class Escapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+        private final int[] codes = standardAsciiEscapesForJSON();
+
+        Escapes() {
+            codes['\b'] = ESCAPE_STANDARD;
+            codes['\f'] = ESCAPE_STANDARD;
+            codes[0x7f] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return codes;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int c) {
+            return null;
+        }
     }
 }
