@@ -1,5 +1,29 @@
 package io.braid.cli;
 
+import io.braid.cli.acls.AclsCommand;
+import io.braid.cli.brokers.BrokersCommand;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.FailedCommand;
+import io.braid.cli.console.OutputClosedException;
+import io.braid.cli.consume.ConsumeCommand;
+import io.braid.cli.features.FeaturesCommand;
+import io.braid.cli.groups.GroupsCommand;
+import io.braid.cli.log.LogCommand;
+import io.braid.cli.node.NodeLauncher;
+import io.braid.cli.node.NodeProcess;
+import io.braid.cli.node.StartArguments;
+import io.braid.cli.node.StartCommand;
+import io.braid.cli.produce.ProduceCommand;
+import io.braid.cli.quorum.QuorumCommand;
+import io.braid.cli.quotas.QuotasCommand;
+import io.braid.cli.rehearse.RehearseCommand;
+import io.braid.cli.rules.RulesCommand;
+import io.braid.cli.secure.SecureCommand;
+import io.braid.cli.shards.ShardsCommand;
+import io.braid.cli.topics.TopicsCommand;
+import io.braid.cli.transactions.TransactionsCommand;
+import io.braid.cli.users.UsersCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -96,9 +120,9 @@ final class BraidCommand {
     private static Map<String, Supplier<Object>> subcommands(Console console, NodeLauncher launcher) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(console, launcher));
-        commands.put("topics", () -> topics(console));
-        commands.put("groups", () -> groups(console));
-        commands.put("transactions", () -> transactions(console));
+        commands.put("topics", () -> TopicsCommand.line(console));
+        commands.put("groups", () -> GroupsCommand.line(console));
+        commands.put("transactions", () -> TransactionsCommand.line(console));
         commands.put("users", () -> UsersCommand.line(console));
         commands.put("acls", () -> AclsCommand.line(console));
         commands.put("quotas", () -> QuotasCommand.line(console));
@@ -107,52 +131,15 @@ final class BraidCommand {
         commands.put("consume", () -> new ConsumeCommand(console));
         commands.put("shards", () -> ShardsCommand.line(console));
         commands.put("brokers", () -> BrokersCommand.line(console));
-        commands.put("quorum", () -> quorum(console));
+        commands.put("quorum", () -> QuorumCommand.line(console));
         commands.put("features", () -> FeaturesCommand.line(console));
-        commands.put("log", () -> log(console));
+        commands.put("log", () -> LogCommand.line(console));
         commands.put("secure", () -> new SecureCommand(console));
         commands.put("version", () -> new VersionCommand(console));
-        commands.put("rehearse", () -> new RehearseCommand(console, launcher));
+        commands.put(
+                "rehearse",
+                () -> new RehearseCommand(console, launcher, (streams, words) -> run(streams, launcher, words)));
         return commands;
-    }
-
-    private static CommandLine topics(Console console) {
-        return new CommandLine(new TopicsCommand())
-                .addSubcommand(new TopicsCreateCommand(console))
-                .addSubcommand(new TopicsListCommand(console))
-                .addSubcommand(new TopicsDescribeCommand(console))
-                .addSubcommand(new TopicsUsageCommand(console))
-                .addSubcommand(new TopicsDeleteCommand(console))
-                .addSubcommand(new TopicsAlterCommand(console));
-    }
-
-    private static CommandLine quorum(Console console) {
-        return new CommandLine(new QuorumCommand())
-                .addSubcommand(new QuorumStatusCommand(console))
-                .addSubcommand(new QuorumChangeCommand.Add(console))
-                .addSubcommand(new QuorumChangeCommand.Remove(console))
-                .addSubcommand(new QuorumChangeCommand.Replace(console));
-    }
-
-    private static CommandLine log(Console console) {
-        return new CommandLine(new LogCommand())
-                .addSubcommand(new LogInspectCommand(console))
-                .addSubcommand(new LogVerifyCommand(console));
-    }
-
-    private static CommandLine groups(Console console) {
-        return new CommandLine(new GroupsCommand())
-                .addSubcommand(new GroupsListCommand(console))
-                .addSubcommand(new GroupsDescribeCommand(console))
-                .addSubcommand(new GroupsResetCommand(console))
-                .addSubcommand(new GroupsDeleteCommand(console));
-    }
-
-    private static CommandLine transactions(Console console) {
-        return new CommandLine(new TransactionsCommand())
-                .addSubcommand(new TransactionsListCommand(console))
-                .addSubcommand(new TransactionsDescribeCommand(console))
-                .addSubcommand(new TransactionsAbortCommand(console));
     }
 
     private static void withHelp(CommandLine line) {

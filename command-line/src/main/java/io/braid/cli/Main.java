@@ -1,5 +1,8 @@
 package io.braid.cli;
 
+import io.braid.cli.console.Console;
+import io.braid.cli.node.BraidNodeLauncher;
+
 /** Where the process starts. */
 public final class Main {
 

@@ -1,5 +1,7 @@
 package io.braid.cli;
 
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,6 +3,10 @@ package io.braid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.NodeConfig;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.TestConsole;
+import io.braid.cli.node.NodeLauncher;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.braid.cli;
 
+import io.braid.cli.console.TestConsole;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -14,7 +15,7 @@ public record CommandLineRun(int code, String out, String err) {
     }
 
     /** The same with something on standard input. */
-    static CommandLineRun withInput(String input, String... arguments) {
+    public static CommandLineRun withInput(String input, String... arguments) {
         TestConsole console = new TestConsole(input.getBytes(StandardCharsets.UTF_8));
         int code = BraidCommand.run(
                 console.console(),

@@ -3,6 +3,8 @@ package io.braid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestNode;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.TestConsole;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;

@@ -1,0 +1,59 @@
+package io.braid.cli.acls;
+
+import io.braid.cli.console.Console;
+import io.braid.protocol.json.Json;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.PatternType;
+
+/** Prints ACLs, one a line. */
+final class AclLines {
+    /** Also that of a broker's pages. */
+    static final Comparator<AclBinding> ORDER = Comparator.comparing(
+                    (AclBinding acl) -> acl.entry().principal())
+            .thenComparing(acl -> acl.pattern().resourceType())
+            .thenComparing(acl -> acl.pattern().name())
+            .thenComparing(acl -> acl.pattern().patternType())
+            .thenComparing(acl -> acl.entry().permissionType())
+            .thenComparing(acl -> acl.entry().operation())
+            .thenComparing(acl -> acl.entry().host());
+
+    private AclLines() {}
+
+    /** Those of a principal stand together. */
+    static void print(Console console, boolean json, Collection<AclBinding> acls) {
+        acls.stream().sorted(ORDER).forEach(acl -> print(console, json, acl));
+    }
+
+    static void print(Console console, boolean json, AclBinding acl) {
+        console.line(json ? json(acl) : text(acl));
+    }
+
+    private static String text(AclBinding acl) {
+        String host = acl.entry().host();
+        return acl.entry().principal() + " " + word(acl.entry().permissionType()) + " "
+                + word(acl.entry().operation()) + " " + word(acl.pattern().resourceType()) + " "
+                + acl.pattern().name() + (acl.pattern().patternType() == PatternType.PREFIXED ? "*" : "")
+                + (host.equals("*") ? "" : " from " + host);
+    }
+
+    private static String json(AclBinding acl) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("principal", acl.entry().principal());
+        line.put("permission", word(acl.entry().permissionType()));
+        line.put("operation", word(acl.entry().operation()));
+        line.put("resource", word(acl.pattern().resourceType()));
+        line.put("name", acl.pattern().name());
+        line.put("pattern", word(acl.pattern().patternType()));
+        line.put("host", acl.entry().host());
+        return Json.of(line);
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,53 @@
+package io.braid.cli.acls;
+
+import io.braid.cli.console.CliException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import picocli.CommandLine.Option;
+
+/** The operations that a command on ACLs is about. */
+final class AclRights {
+
+    @Option(
+            names = "--allow",
+            paramLabel = "OPERATION",
+            split = ",",
+            description = "Operations that are allowed, with commas: read, write, create, describe, delete, alter,"
+                    + " describe-configs, alter-configs, cluster-action, idempotent-write, or all.")
+    private List<String> allowed = new ArrayList<>();
+
+    @Option(
+            names = "--deny",
+            paramLabel = "OPERATION",
+            split = ",",
+            description = "Operations that are denied, whatever else allows them.")
+    private List<String> denied = new ArrayList<>();
+
+    /** An entry for each operation that is named. */
+    List<AccessControlEntry> entries(String principal, String host) {
+        List<AccessControlEntry> entries = new ArrayList<>();
+        allowed.forEach(
+                name -> entries.add(new AccessControlEntry(principal, host, operation(name), AclPermissionType.ALLOW)));
+        denied.forEach(
+                name -> entries.add(new AccessControlEntry(principal, host, operation(name), AclPermissionType.DENY)));
+        return entries;
+    }
+
+    private static AclOperation operation(String name) {
+        AclOperation operation =
+                AclOperation.fromString(name.trim().replace('-', '_').toUpperCase(Locale.ROOT));
+        if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
+            throw CliException.usage(name + " is no operation");
+        }
+        return operation;
+    }
+
+    /** The principal of a name: {@code alice} is {@code User:alice}. */
+    static String principal(String name) {
+        return name.indexOf(':') > 0 ? name : "User:" + name;
+    }
+}

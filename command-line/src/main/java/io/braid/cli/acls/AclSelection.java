@@ -1,0 +1,55 @@
+package io.braid.cli.acls;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Which ACLs a command is about: those that meet everything that is said. */
+final class AclSelection {
+
+    @Parameters(arity = "0..1", paramLabel = "PRINCIPAL", description = "Only those of this user, or type:name.")
+    private String principal;
+
+    @Mixin
+    private AclRights rights = new AclRights();
+
+    @Mixin
+    private AclResources resources = new AclResources();
+
+    @Option(names = "--host", paramLabel = "ADDRESS", description = "Only those for this host.")
+    private String host;
+
+    /** A filter for each resource and operation that is named. */
+    List<AclBindingFilter> filters() {
+        String whose = principal == null ? null : AclRights.principal(principal);
+        List<ResourcePatternFilter> patterns = new ArrayList<>();
+        resources.patterns().forEach(pattern -> patterns.add(pattern.toFilter()));
+        if (patterns.isEmpty()) {
+            patterns.add(ResourcePatternFilter.ANY);
+        }
+        List<AccessControlEntryFilter> entries = new ArrayList<>();
+        for (AccessControlEntry entry : rights.entries("User:*", "*")) {
+            entries.add(new AccessControlEntryFilter(whose, host, entry.operation(), entry.permissionType()));
+        }
+        if (entries.isEmpty()) {
+            entries.add(new AccessControlEntryFilter(
+                    whose,
+                    host,
+                    AccessControlEntryFilter.ANY.operation(),
+                    AccessControlEntryFilter.ANY.permissionType()));
+        }
+        List<AclBindingFilter> filters = new ArrayList<>();
+        patterns.forEach(pattern -> entries.forEach(entry -> filters.add(new AclBindingFilter(pattern, entry))));
+        return filters;
+    }
+
+    boolean isEverything() {
+        return filters().equals(List.of(AclBindingFilter.ANY));
+    }
+}

@@ -1,0 +1,73 @@
+package io.braid.cli.acls;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourcePattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates ACLs. */
+@Command(
+        name = "create",
+        description = "Allows or denies a principal operations on resources, each with each.",
+        sortOptions = false)
+final class AclsCreateCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "PRINCIPAL", description = "A user such as alice, or type:name; * for everybody.")
+    private String principal;
+
+    @Mixin
+    private AclRights rights = new AclRights();
+
+    @Mixin
+    private AclResources resources = new AclResources();
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description = "Only from this address, or from a network such as 10.0.0.0/8.")
+    private List<String> hosts = new ArrayList<>();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    AclsCreateCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        List<AclBinding> acls = new ArrayList<>();
+        for (String host : hosts.isEmpty() ? List.of("*") : hosts) {
+            for (AccessControlEntry entry : rights.entries(AclRights.principal(principal), host)) {
+                for (ResourcePattern pattern : resources.patterns()) {
+                    acls.add(new AclBinding(pattern, entry));
+                }
+            }
+        }
+        if (acls.isEmpty()) {
+            throw CliException.usage(
+                    "name operations by --allow or --deny, and resources by --prefix, --topic, --group,"
+                            + " --transactional-id or --cluster");
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            admin.createAcls(acls).all().get();
+            AclLines.print(console, options.json(), acls);
+            return ExitCode.DONE;
+        }
+    }
+}

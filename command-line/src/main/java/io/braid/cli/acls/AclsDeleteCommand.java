@@ -1,0 +1,45 @@
+package io.braid.cli.acls;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AclBinding;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Deletes ACLs. */
+@Command(name = "delete", description = "Deletes the ACLs that are meant, and prints them.", sortOptions = false)
+final class AclsDeleteCommand implements Callable<Integer> {
+
+    @Mixin
+    private AclSelection selection = new AclSelection();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    AclsDeleteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        if (selection.isEverything()) {
+            throw CliException.usage("say which: a principal, resources or operations");
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            Set<AclBinding> deleted = new LinkedHashSet<>(
+                    admin.deleteAcls(selection.filters()).all().get());
+            AclLines.print(console, options.json(), deleted);
+            return ExitCode.DONE;
+        }
+    }
+}

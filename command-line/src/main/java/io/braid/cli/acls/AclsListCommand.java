@@ -1,0 +1,76 @@
+package io.braid.cli.acls;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.MergedPages;
+import io.braid.cli.connection.PageClient;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Lists ACLs. */
+@Command(name = "list", description = "Prints ACLs: all of them, or those that are meant.", sortOptions = false)
+final class AclsListCommand implements Callable<Integer> {
+
+    @Mixin
+    private AclSelection selection = new AclSelection();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    AclsListCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        if (PageClient.list(options, PageApis.ACLS, this::print)) {
+            return ExitCode.DONE;
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            Set<AclBinding> found = new LinkedHashSet<>();
+            for (AclBindingFilter filter : selection.filters()) {
+                found.addAll(admin.describeAcls(filter).values().get());
+            }
+            AclLines.print(console, options.json(), found);
+            return ExitCode.DONE;
+        }
+    }
+
+    private void print(PageClient pages) {
+        List<Function<String, MergedPages.Page<AclBinding>>> filters = new ArrayList<>();
+        for (AclBindingFilter filter : selection.filters()) {
+            ApiMessage question = new DescribeAclsRequest.Builder(filter)
+                    .build(ApiKeys.DESCRIBE_ACLS.latestVersion())
+                    .data();
+            filters.add(after -> {
+                ListPageResponse page = pages.page(PageApis.ACLS, after, question);
+                List<AclBinding> acls =
+                        DescribeAclsResponse.aclBindings(((DescribeAclsResponseData) page.answer()).resources());
+                return new MergedPages.Page<>(
+                        acls.stream().sorted(AclLines.ORDER).toList(), page.next());
+            });
+        }
+        MergedPages.forEach(filters, AclLines.ORDER, acl -> AclLines.print(console, options.json(), acl));
+    }
+}

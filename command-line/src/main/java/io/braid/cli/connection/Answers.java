@@ -1,0 +1,23 @@
+package io.braid.cli.connection;
+
+import io.braid.cli.console.Failure;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.errors.InterruptException;
+
+/** Waits for answers of Kafka's client library. */
+public final class Answers {
+
+    private Answers() {}
+
+    /** The answer; throws what made the request fail. */
+    public static <T> T await(Future<T> answer) {
+        try {
+            return answer.get();
+        } catch (ExecutionException e) {
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+}

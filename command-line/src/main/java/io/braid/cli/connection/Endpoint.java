@@ -1,0 +1,96 @@
+package io.braid.cli.connection;
+
+import io.braid.broker.config.HostPort;
+import io.braid.broker.config.RefusedValueException;
+import io.braid.cli.console.CliException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The two kinds of listeners that commands connect to, and how a command finds their addresses. The command line ranks
+ * above the environment: first the option, then {@code --property}, the file of {@code --command-config}, the variable,
+ * the file of {@code BRAID_CLIENT_CONFIG}, and last the local node.
+ */
+public enum Endpoint {
+    BROKERS("--bootstrap", "bootstrap.servers", "BRAID_BOOTSTRAP", "127.0.0.1:9092"),
+    CONTROLLERS("--controller", "bootstrap.controllers", "BRAID_CONTROLLER", "127.0.0.1:9093");
+
+    /**
+     * The properties of a client configuration file.
+     *
+     * @param explicit whether the command line names the file, rather than the environment
+     */
+    record ConfigFile(Map<String, String> properties, boolean explicit) {}
+
+    private final String option;
+    private final String key;
+    private final String variable;
+    private final String local;
+
+    Endpoint(String option, String key, String variable, String local) {
+        this.option = option;
+        this.key = key;
+        this.variable = variable;
+        this.local = local;
+    }
+
+    /** Returns whether a client property holds addresses. */
+    static boolean isKey(String property) {
+        return property.equals(BROKERS.key) || property.equals(CONTROLLERS.key);
+    }
+
+    /**
+     * Returns at least one address.
+     *
+     * @param given the value of the option, or null
+     * @throws CliException if an address is invalid, or if only the other kind of listener is named: the local node may
+     *     belong to a different cluster
+     */
+    public List<HostPort> resolve(
+            String given, Map<String, String> properties, ConfigFile file, Map<String, String> environment) {
+        if (given != null) {
+            return parse(option, given);
+        }
+        Optional<List<HostPort>> named = find(properties, key)
+                .or(() -> file.explicit() ? find(file.properties(), key) : Optional.empty())
+                .or(() -> find(environment, variable))
+                .or(() -> find(file.properties(), key));
+        String other = (this == BROKERS ? CONTROLLERS : BROKERS).key;
+        if (named.isEmpty() && (isSet(properties, other) || isSet(file.properties(), other))) {
+            throw CliException.usage("the client configuration has " + other + ", which this command cannot use: add "
+                    + key + " or pass " + option);
+        }
+        return named.orElseGet(() -> parse(option, local));
+    }
+
+    private static boolean isSet(Map<String, String> values, String name) {
+        return !values.getOrDefault(name, "").isBlank();
+    }
+
+    private static Optional<List<HostPort>> find(Map<String, String> values, String name) {
+        return isSet(values, name) ? Optional.of(parse(name, values.get(name))) : Optional.empty();
+    }
+
+    private static List<HostPort> parse(String source, String list) {
+        return Arrays.stream(list.split(",", -1))
+                .map(one -> address(source, one.trim()))
+                .toList();
+    }
+
+    private static HostPort address(String source, String text) {
+        try {
+            // Kafka's clients accept and ignore a listener name, as in SASL_SSL://host:9092.
+            HostPort address = HostPort.parse(text.replaceFirst("^[\\w.-]+://", ""));
+            if (!address.host().isEmpty() && address.port() > 0) {
+                return address;
+            }
+        } catch (RefusedValueException e) {
+            throw CliException.usage(source + "=" + text + ": " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            // The message below states the expected format.
+        }
+        throw CliException.usage(source + " must be HOST:PORT, not " + text);
+    }
+}

@@ -1,0 +1,141 @@
+package io.braid.cli.connection;
+
+import io.braid.cli.console.Failure;
+import io.braid.client.BrokerRequests;
+import io.braid.client.ClientConfig;
+import io.braid.client.ClusterClient;
+import io.braid.client.Coordinator;
+import io.braid.client.network.BrokerLink;
+import io.braid.protocol.page.ListPageRequest;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.PageResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Asks brokers for pages, by Braid's own client. Used by one thread; methods block, and throw what made the request fail: what may pass
+ * is tried again first.
+ */
+public final class PageClient implements AutoCloseable {
+    /** Left in the page: asking the same broker again at once does not help. */
+    private static final Set<Errors> FOR_CALLERS = Set.of(Errors.NOT_COORDINATOR, Errors.THROTTLING_QUOTA_EXCEEDED);
+
+    private static final Duration LIST_PATIENCE = Duration.ofSeconds(60);
+
+    private final ClusterClient cluster;
+    private final Duration patience;
+
+    /** @param patience how long to wait for an answer, with all attempts */
+    public PageClient(ClientOptions options, Duration patience) {
+        this.patience = patience;
+        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(patience);
+        options.setUp(config);
+        cluster = ClusterClient.open(config.build());
+    }
+
+    public <T> T ask(String about, Function<BrokerLink, CompletableFuture<T>> question) {
+        return await(cluster.ask(about, question));
+    }
+
+    private static <T> T await(CompletableFuture<T> answer) {
+        try {
+            return answer.join();
+        } catch (CompletionException e) {
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    public OptionalInt countPartitions(String topic) {
+        return await(cluster.countPartitions(topic));
+    }
+
+    /** All that are alive. */
+    public List<Integer> brokers() {
+        return ask("of the brokers", link -> BrokerRequests.all(link, patience));
+    }
+
+    public int coordinatorOf(String group) {
+        return ask(
+                        "the coordinator of group " + group,
+                        link -> BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, patience))
+                .id();
+    }
+
+    /** Whether every broker answers a request of {@link PageApis}; older ones, and those of Kafka, do not. */
+    public boolean offered(short api) {
+        return brokers().stream()
+                .allMatch(broker -> await(cluster.askBroker(
+                        broker,
+                        "its versions",
+                        link -> CompletableFuture.completedFuture(
+                                link.versions().speaks(api)))));
+    }
+
+    /** Asks any broker for a page of a list of Kafka's. */
+    public ListPageResponse page(short api, String after, ApiMessage question) {
+        return page(api, new ListPageRequest(api, after, question), ListPageResponse.class);
+    }
+
+    /** Asks one broker for a page of a list of Kafka's. */
+    public ListPageResponse page(int broker, short api, String after, ApiMessage question) {
+        return page(broker, api, new ListPageRequest(api, after, question), ListPageResponse.class);
+    }
+
+    /**
+     * Lists something page by page.
+     *
+     * @return false if that is not possible: there are settings for Kafka's client, or brokers that give no such pages
+     */
+    public static boolean list(ClientOptions options, short api, Consumer<PageClient> listing) {
+        if (options.hasProperties()) {
+            return false;
+        }
+        try (PageClient pages = new PageClient(options, LIST_PATIENCE)) {
+            boolean offered = pages.offered(api);
+            if (offered) {
+                listing.accept(pages);
+            }
+            return offered;
+        }
+    }
+
+    /** Asks any broker for a page. */
+    public <T extends PageResponse> T page(short api, ApiMessage request, Class<T> type) {
+        return ask("a page", link -> page(link, api, request, type));
+    }
+
+    /** Asks one broker for a page. */
+    public <T extends PageResponse> T page(int broker, short api, ApiMessage request, Class<T> type) {
+        return await(cluster.askBroker(broker, "a page", link -> page(link, api, request, type)));
+    }
+
+    private <T extends PageResponse> CompletableFuture<T> page(
+            BrokerLink link, short api, ApiMessage request, Class<T> type) {
+        if (!link.versions().speaks(api)) {
+            throw new UnsupportedVersionException("broker " + link.node().id() + " does not answer "
+                    + PageApis.api(api).name());
+        }
+        return link.send(api, PageApis.VERSION, request, patience).thenApply(answer -> {
+            T page = type.cast(answer);
+            if (!FOR_CALLERS.contains(page.error())) {
+                page.error().maybeThrow();
+            }
+            return page;
+        });
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

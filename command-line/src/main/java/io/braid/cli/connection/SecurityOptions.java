@@ -1,0 +1,128 @@
+package io.braid.cli.connection;
+
+import io.braid.broker.config.HostPort;
+import io.braid.broker.config.TextFile;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.client.network.ClientSecurity;
+import io.braid.client.network.TokenSources;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import picocli.CommandLine.Option;
+
+/** How a command shows a cluster who it is, and makes sure which cluster that is. */
+public final class SecurityOptions {
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
+    @Option(
+            names = "--command-config",
+            paramLabel = "FILE",
+            description =
+                    "Properties of a Kafka client, such as bootstrap.servers, security.protocol, ssl.* and sasl.*; braid secure writes such"
+                            + " a file. Default: $BRAID_CLIENT_CONFIG.")
+    private Path file;
+
+    private Endpoint.ConfigFile source;
+    private ClientSecurity security;
+
+    /**
+     * Returns the properties of the file, except its addresses; empty without a file.
+     *
+     * @throws CliException if the file cannot be read
+     */
+    Map<String, String> properties() {
+        Map<String, String> others = new HashMap<>(source().properties());
+        others.keySet().removeIf(Endpoint::isKey);
+        return others;
+    }
+
+    /** Returns the whole file, as {@link Endpoint} needs it. */
+    public Endpoint.ConfigFile source() {
+        if (source == null) {
+            source = new Endpoint.ConfigFile(read(), file != null);
+        }
+        return source;
+    }
+
+    /** Reports the properties that a command ignores if it uses only the file's addresses and security settings. */
+    public void warnOfUnused(Console console) {
+        properties().keySet().stream()
+                .filter(key -> !ClientSecurity.isOne(key))
+                .sorted()
+                .forEach(key -> console.error(key + " in --command-config has no effect on this command"));
+    }
+
+    /** Whether the file says more than Braid's own clients understand. */
+    boolean needsKafkaClient() {
+        return !properties().keySet().stream().allMatch(ClientSecurity::isOne);
+    }
+
+    /**
+     * The same for Braid's own clients.
+     *
+     * @param more is stronger than the file
+     * @throws CliException the settings cannot be used
+     */
+    public ClientSecurity forBraid(Map<String, String> more) {
+        try {
+            if (security == null) {
+                security = ClientSecurity.of(with(more));
+            }
+            return security;
+        } catch (IllegalArgumentException e) {
+            throw wrong(e);
+        }
+    }
+
+    /**
+     * Why none of the commands can talk to a broker that is there, as they are set up.
+     *
+     * @param more is stronger than the file
+     * @return one line; empty when there is no such reason
+     */
+    public Optional<String> mismatch(HostPort broker, Map<String, String> more) {
+        try {
+            return ClientSecurity.check(with(more))
+                    .mismatch(broker.host(), broker.port(), CHECK_TIMEOUT)
+                    .map(Throwable::getMessage);
+        } catch (IllegalArgumentException e) {
+            throw wrong(e);
+        }
+    }
+
+    private Map<String, String> with(Map<String, String> more) {
+        Map<String, String> all = new HashMap<>(properties());
+        all.putAll(more);
+        TokenSources.allow(all);
+        return all;
+    }
+
+    private CliException wrong(IllegalArgumentException e) {
+        return CliException.usage((fileName().isEmpty() ? "" : fileName() + ": ") + e.getMessage());
+    }
+
+    private String fileName() {
+        return file == null ? System.getenv().getOrDefault("BRAID_CLIENT_CONFIG", "") : file.toString();
+    }
+
+    private Map<String, String> read() {
+        Map<String, String> read = new HashMap<>();
+        if (!fileName().isEmpty()) {
+            Properties lines = new Properties();
+            try {
+                lines.load(new StringReader(TextFile.read(Path.of(fileName()))));
+            } catch (IOException | IllegalArgumentException e) {
+                throw CliException.usage(e.getMessage());
+            }
+            lines.stringPropertyNames()
+                    .forEach(key -> read.put(key, lines.getProperty(key).strip()));
+        }
+        return read;
+    }
+}

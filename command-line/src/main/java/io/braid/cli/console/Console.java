@@ -1,0 +1,68 @@
+package io.braid.cli.console;
+
+import io.braid.protocol.text.ControlCharacters;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The three standard streams: bytes in, bytes out, and text for errors. Text is written in UTF-8 whatever the locale.
+ * Clients choose much of that text (group ids, user names, config values), so its control characters are always escaped.
+ *
+ * @param out buffered; a command flushes what somebody may wait for
+ */
+public record Console(InputStream in, OutputStream out, PrintStream err) {
+
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    public static Console ofProcess() {
+        return new Console(
+                new FileInputStream(FileDescriptor.in),
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
+                new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
+    }
+
+    /** Where somebody types; empty if input comes from elsewhere. */
+    public static Optional<java.io.Console> terminal() {
+        return Progress.isTerminal(0) ? Optional.ofNullable(System.console()) : Optional.empty();
+    }
+
+    /** Writes a line to standard output. */
+    public void line(String text) {
+        write(ControlCharacters.escape(text) + "\n");
+    }
+
+    /** Writes part of a line to standard output. */
+    public void text(String text) {
+        write(ControlCharacters.escape(text));
+    }
+
+    private void write(String text) {
+        try {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new OutputClosedException(e);
+        }
+    }
+
+    /** Hands to the reader what was written. */
+    public void flush() {
+        try {
+            out.flush();
+        } catch (IOException e) {
+            throw new OutputClosedException(e);
+        }
+    }
+
+    /** Writes a line to standard error. */
+    public void error(String text) {
+        err.println("braid: " + ControlCharacters.escape(text.replaceAll("\\s*[\\r\\n]+\\s*", "; ")));
+    }
+}

@@ -1,0 +1,109 @@
+package io.braid.cli.groups;
+
+import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
+import io.braid.cli.connection.Answers;
+import io.braid.cli.console.ExitCode;
+import io.braid.protocol.page.GroupMember;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
+import io.braid.protocol.page.GroupsPageResponse.Group;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+
+/** By Kafka's client library, for settings that only it has and for other brokers: all groups, and each group, are taken as a whole. */
+final class AdminGroupCatalog implements GroupCatalog {
+    private final GroupsClient client;
+
+    /** @param client closed with this */
+    AdminGroupCatalog(GroupsClient client) {
+        this.client = client;
+    }
+
+    @Override
+    public void list(String prefix, Collection<String> states, Collection<String> types, Consumer<Group> each) {
+        ListGroupsOptions filter = new ListGroupsOptions()
+                .inGroupStates(states.stream().map(GroupState::parse).collect(Collectors.toSet()))
+                .withTypes(types.stream().map(GroupType::parse).collect(Collectors.toSet()));
+        Answers.await(client.admin().listGroups(filter).all()).stream()
+                .filter(group -> group.groupId().startsWith(prefix))
+                .map(group -> new Group(
+                        group.groupId(),
+                        group.type().map(AdminGroupCatalog::name).orElse(""),
+                        group.groupState().map(Object::toString).orElse(""),
+                        group.protocol()))
+                .sorted(Comparator.comparing(Group::id))
+                .forEach(each);
+    }
+
+    private static String name(GroupType type) {
+        return type.toString().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void describe(String id, Visitor visitor) {
+        ConsumerGroupDescription group = Answers.await(client.admin()
+                .describeConsumerGroups(List.of(id))
+                .describedGroups()
+                .get(id));
+        GroupPartitionTable partitions = GroupPartitionTable.of(client, group);
+        visitor.onGroup(new Summary(
+                id,
+                name(group.type()),
+                group.groupState().toString(),
+                group.partitionAssignor(),
+                group.coordinator().id(),
+                group.members().size(),
+                partitions.lag()));
+        group.members().forEach(member -> visitor.onMember(member(member)));
+        for (int i = 0; i < partitions.size(); i++) {
+            GroupPartitionTable.Row row = partitions.row(i);
+            visitor.onPartition(new Partition(
+                    row.partition(),
+                    Optional.ofNullable(row.committed()),
+                    Optional.ofNullable(row.end()),
+                    Optional.ofNullable(row.lag()),
+                    Optional.ofNullable(row.member()).map(AdminGroupCatalog::member)));
+        }
+        visitor.onEnd();
+    }
+
+    private static GroupMember member(MemberDescription member) {
+        return new GroupMember(
+                member.consumerId(), member.groupInstanceId().orElse(""), member.clientId(), member.host());
+    }
+
+    @Override
+    public void committed(String group, Consumer<Map<TopicPartition, Long>> some) {
+        List<TopicPartition> partitions = client.partitionsOf(group);
+        partitions.sort(GroupPartitionTable.ORDER);
+        for (int from = 0; from < partitions.size(); from += GroupPartitionTable.AT_ONCE) {
+            int to = Math.min(partitions.size(), from + GroupPartitionTable.AT_ONCE);
+            List<TopicPartition> next = partitions.subList(from, to);
+            Map<TopicPartition, Long> offsets = new TreeMap<>(GroupPartitionTable.ORDER);
+            offsets.putAll(client.committed(group, next));
+            some.accept(offsets);
+        }
+    }
+
+    @Override
+    public boolean failed() {
+        return client.exitCode() != ExitCode.DONE;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

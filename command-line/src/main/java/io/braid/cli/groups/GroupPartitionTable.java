@@ -1,0 +1,109 @@
+package io.braid.cli.groups;
+
+import io.braid.cli.offsets.OffsetLookup;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The partitions of a group, which members have or offsets are committed for, in their order: a few numbers for each, since there
+ * can be very many. Immutable once it is {@link #of} a group.
+ */
+final class GroupPartitionTable {
+    static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+    /** Partitions that are asked for together. */
+    static final int AT_ONCE = 10_000;
+
+    private static final int NOBODY = -1;
+    private static final long UNKNOWN = -1;
+
+    private final List<TopicPartition> partitions;
+    private final List<MemberDescription> members;
+    private final int[] owners; // index of the member
+    private final long[] committed;
+    private final long[] ends;
+
+    private GroupPartitionTable(List<TopicPartition> partitions, List<MemberDescription> members) {
+        this.partitions = partitions;
+        this.members = members;
+        owners = new int[partitions.size()];
+        committed = new long[partitions.size()];
+        ends = new long[partitions.size()];
+        Arrays.fill(owners, NOBODY);
+        Arrays.fill(committed, UNKNOWN);
+        Arrays.fill(ends, UNKNOWN);
+    }
+
+    /** One partition; what is not known is null. */
+    record Row(TopicPartition partition, Long committed, Long end, MemberDescription member) {
+        Long lag() {
+            return committed == null || end == null ? null : Long.valueOf(Math.max(0, end - committed));
+        }
+    }
+
+    /** Asks for all that is known of a group's partitions. */
+    static GroupPartitionTable of(GroupsClient client, ConsumerGroupDescription group) {
+        List<MemberDescription> members = List.copyOf(group.members());
+        GroupPartitionTable all =
+                new GroupPartitionTable(union(client.partitionsOf(group.groupId()), members), members);
+        for (int member = 0; member < members.size(); member++) {
+            for (TopicPartition owned : members.get(member).assignment().topicPartitions()) {
+                all.owners[Collections.binarySearch(all.partitions, owned, ORDER)] = member;
+            }
+        }
+        for (int from = 0; from < all.partitions.size(); from += AT_ONCE) {
+            int to = Math.min(all.partitions.size(), from + AT_ONCE);
+            List<TopicPartition> some = all.partitions.subList(from, to);
+            Map<TopicPartition, Long> committed = client.committed(group.groupId(), some);
+            Map<TopicPartition, Long> ends = client.offsets(some, OffsetLookup.LATEST);
+            for (int i = from; i < to; i++) {
+                all.committed[i] = committed.getOrDefault(all.partitions.get(i), UNKNOWN);
+                all.ends[i] = ends.getOrDefault(all.partitions.get(i), UNKNOWN);
+            }
+        }
+        return all;
+    }
+
+    private static List<TopicPartition> union(List<TopicPartition> committed, List<MemberDescription> members) {
+        List<TopicPartition> sorted = new ArrayList<>(committed);
+        members.forEach(member -> sorted.addAll(member.assignment().topicPartitions()));
+        sorted.sort(ORDER);
+        List<TopicPartition> union = new ArrayList<>(sorted.size());
+        for (TopicPartition partition : sorted) {
+            if (union.isEmpty() || !union.get(union.size() - 1).equals(partition)) {
+                union.add(partition);
+            }
+        }
+        return union;
+    }
+
+    int size() {
+        return partitions.size();
+    }
+
+    Row row(int index) {
+        return new Row(
+                partitions.get(index),
+                committed[index] == UNKNOWN ? null : committed[index],
+                ends[index] == UNKNOWN ? null : ends[index],
+                owners[index] == NOBODY ? null : members.get(owners[index]));
+    }
+
+    /** Records that are not read yet, where that is known. */
+    long lag() {
+        long lag = 0;
+        for (int i = 0; i < committed.length; i++) {
+            if (committed[i] != UNKNOWN && ends[i] != UNKNOWN) {
+                lag += Math.max(0, ends[i] - committed[i]);
+            }
+        }
+        return lag;
+    }
+}

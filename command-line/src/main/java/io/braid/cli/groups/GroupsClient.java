@@ -1,0 +1,124 @@
+package io.braid.cli.groups;
+
+import io.braid.cli.connection.Answers;
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Failure;
+import io.braid.cli.offsets.OffsetLookup;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/** A connection for the administration of groups, and what becomes of the outcome for each group. */
+final class GroupsClient implements AutoCloseable {
+
+    /** The offsets of a group come in one answer, however many there are: a million take a busy broker and this side a while. */
+    private static final Map<String, Object> DEFAULTS = Map.of(
+            AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
+            240_000,
+            AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
+            120_000);
+
+    private final Console console;
+    private final Admin admin;
+    private final ClientOptions options;
+    private OffsetLookup logs; // null until somebody asks for offsets of logs
+    private boolean failed;
+
+    private GroupsClient(Console console, Admin admin, ClientOptions options) {
+        this.console = console;
+        this.admin = admin;
+        this.options = options;
+    }
+
+    static GroupsClient connect(Console console, ClientOptions options) {
+        return new GroupsClient(console, Admin.create(options.connected(DEFAULTS)), options);
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
+    /** The partitions that have a committed offset in a group, in no order. */
+    List<TopicPartition> partitionsOf(String group) {
+        List<TopicPartition> partitions = new ArrayList<>();
+        Answers.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(group))
+                .forEach((partition, offset) -> {
+                    if (offset != null) {
+                        partitions.add(partition);
+                    }
+                });
+        return partitions;
+    }
+
+    /** The committed offsets of some partitions in a group; those without one are left out. */
+    Map<TopicPartition, Long> committed(String group, Collection<TopicPartition> partitions) {
+        ListConsumerGroupOffsetsSpec some = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
+        Map<TopicPartition, OffsetAndMetadata> found = Answers.await(
+                admin.listConsumerGroupOffsets(Map.of(group, some)).partitionsToOffsetAndMetadata(group));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        found.forEach((partition, offset) -> {
+            if (offset != null) {
+                offsets.put(partition, offset.offset());
+            }
+        });
+        return offsets;
+    }
+
+    void commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Answers.await(admin.alterConsumerGroupOffsets(group, offsets).all());
+    }
+
+    /**
+     * An offset of each partition; where a partition cannot be asked, such as after its topic was deleted, it is left out.
+     *
+     * @param at as {@link OffsetLookup#of} takes it
+     */
+    Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, long at) {
+        return logs().of(partitions, at, (partition, failure) -> onFailure(partition.toString(), failure));
+    }
+
+    /** See {@link OffsetLookup#shiftInViews}. */
+    Map<TopicPartition, Long> shiftInViews(Map<TopicPartition, Long> offsets, long records) {
+        return logs().shiftInViews(offsets, records);
+    }
+
+    private OffsetLookup logs() {
+        if (logs == null) {
+            logs = OffsetLookup.open(options, admin);
+        }
+        return logs;
+    }
+
+    void onFailure(String what, Throwable error) {
+        failed = true;
+        console.error(failure(what, error));
+    }
+
+    /** What is wrong, in one line. */
+    static String failure(String what, Throwable error) {
+        boolean missing = Failure.root(error) instanceof GroupIdNotFoundException;
+        return missing ? what + " does not exist" : what + ": " + Failure.oneLine(error);
+    }
+
+    int exitCode() {
+        return failed ? ExitCode.FAILED : ExitCode.DONE;
+    }
+
+    @Override
+    public void close() {
+        if (logs != null) {
+            logs.close();
+        }
+        admin.close();
+    }
+}

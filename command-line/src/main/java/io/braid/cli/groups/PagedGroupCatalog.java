@@ -1,0 +1,185 @@
+package io.braid.cli.groups;
+
+import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.MergedPages;
+import io.braid.cli.connection.PageClient;
+import io.braid.protocol.page.GroupMembersRequest;
+import io.braid.protocol.page.GroupMembersResponse;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
+import io.braid.protocol.page.GroupPartitionsRequest;
+import io.braid.protocol.page.GroupPartitionsResponse;
+import io.braid.protocol.page.GroupsPageRequest;
+import io.braid.protocol.page.GroupsPageResponse;
+import io.braid.protocol.page.GroupsPageResponse.Group;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.page.TopicPlace;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Asks for a page at a time, and keeps no more than one of each broker. */
+final class PagedGroupCatalog implements GroupCatalog {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int NONE = GroupPartitionsResponse.NONE;
+
+    private final PageClient pages;
+
+    PagedGroupCatalog(ClientOptions options) {
+        pages = new PageClient(options, PATIENCE);
+    }
+
+    boolean offered() {
+        return pages.offered(PageApis.GROUPS);
+    }
+
+    @Override
+    public void list(String prefix, Collection<String> states, Collection<String> types, Consumer<Group> each) {
+        List<Function<String, MergedPages.Page<Group>>> brokers = new ArrayList<>();
+        for (int broker : pages.brokers()) {
+            brokers.add(after -> {
+                GroupsPageResponse page = pages.page(
+                        broker,
+                        PageApis.GROUPS,
+                        new GroupsPageRequest(prefix, after, states, types),
+                        GroupsPageResponse.class);
+                return new MergedPages.Page<>(page.groups(), page.next());
+            });
+        }
+        MergedPages.forEach(brokers, Comparator.comparing(Group::id), each);
+    }
+
+    /** The coordinator of a group, which may become another one. */
+    private final class OneGroup {
+        private final String id;
+        private int coordinator;
+
+        OneGroup(String id) {
+            this.id = id;
+            this.coordinator = pages.coordinatorOf(id);
+        }
+
+        <T extends PageResponse> T ask(short api, ApiMessage request, Class<T> type) {
+            long endNs = System.nanoTime() + PATIENCE.toNanos();
+            while (true) {
+                T page = pages.page(coordinator, api, request, type);
+                if (page.error() != Errors.NOT_COORDINATOR || System.nanoTime() - endNs >= 0) {
+                    page.error().maybeThrow();
+                    return page;
+                }
+                coordinator = pages.coordinatorOf(id);
+            }
+        }
+
+        GroupMembersResponse members(int from) {
+            return ask(PageApis.GROUP_MEMBERS, new GroupMembersRequest(id, from), GroupMembersResponse.class);
+        }
+
+        GroupPartitionsResponse partitions(TopicPlace from, boolean sumsOnly) {
+            return ask(
+                    PageApis.GROUP_PARTITIONS,
+                    new GroupPartitionsRequest(id, from, sumsOnly),
+                    GroupPartitionsResponse.class);
+        }
+
+        /** Of all partitions, of which the first ones are told. */
+        long lag(GroupPartitionsResponse first) {
+            long lag = first.lag();
+            for (TopicPlace next = first.next(); !next.isStart(); ) {
+                GroupPartitionsResponse page = partitions(next, true);
+                lag += page.lag();
+                next = page.next();
+            }
+            return lag;
+        }
+    }
+
+    @Override
+    public void describe(String id, Visitor visitor) {
+        OneGroup group = new OneGroup(id);
+        GroupMembersResponse members = group.members(0);
+        GroupPartitionsResponse partitions = group.partitions(TopicPlace.START, false);
+        GroupMembersResponse.Summary summary = members.group();
+        visitor.onGroup(new Summary(
+                id,
+                summary.type(),
+                summary.state(),
+                summary.assignor(),
+                group.coordinator,
+                summary.members(),
+                group.lag(partitions)));
+        for (int told = 0; !members.members().isEmpty(); members = group.members(told)) {
+            members.members().forEach(visitor::onMember);
+            told += members.members().size();
+            if (told >= members.group().members()) {
+                break;
+            }
+        }
+        tell(partitions, visitor);
+        while (!partitions.next().isStart()) {
+            partitions = group.partitions(partitions.next(), false);
+            tell(partitions, visitor);
+        }
+        visitor.onEnd();
+    }
+
+    private static void tell(GroupPartitionsResponse page, Visitor visitor) {
+        for (GroupPartitionsResponse.Topic topic : page.topics()) {
+            for (GroupPartitionsResponse.Partition one : topic.partitions()) {
+                visitor.onPartition(new Partition(
+                        new TopicPartition(topic.name(), one.number()),
+                        known(one.committed()),
+                        known(one.end()),
+                        one.committed() == NONE || one.end() == NONE ? Optional.empty() : Optional.of(one.lag()),
+                        one.member() == NONE
+                                ? Optional.empty()
+                                : Optional.of(page.members().get(one.member()))));
+            }
+        }
+    }
+
+    private static Optional<Long> known(long offset) {
+        return offset == NONE ? Optional.empty() : Optional.of(offset);
+    }
+
+    @Override
+    public void committed(String id, Consumer<Map<TopicPartition, Long>> some) {
+        OneGroup group = new OneGroup(id);
+        TopicPlace next = TopicPlace.START;
+        do {
+            GroupPartitionsResponse page = group.partitions(next, false);
+            Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+            for (GroupPartitionsResponse.Topic topic : page.topics()) {
+                topic.partitions().stream()
+                        .filter(one -> one.committed() != NONE)
+                        .forEach(one -> offsets.put(new TopicPartition(topic.name(), one.number()), one.committed()));
+            }
+            if (!offsets.isEmpty()) {
+                some.accept(offsets);
+            }
+            next = page.next();
+        } while (!next.isStart());
+    }
+
+    /** What is not known of a partition is shown so. */
+    @Override
+    public boolean failed() {
+        return false;
+    }
+
+    @Override
+    public void close() {
+        pages.close();
+    }
+}

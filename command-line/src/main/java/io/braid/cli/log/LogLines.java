@@ -1,0 +1,130 @@
+package io.braid.cli.log;
+
+import io.braid.cli.console.Console;
+import io.braid.log.inspect.InspectedEntry;
+import io.braid.protocol.json.Json;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.DecompressionLimitException;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** Prints what was found in logs: a word and {@code name=value} pairs, or a JSON object with the word as {@code kind}. */
+final class LogLines {
+    /** Only the size of a larger key or value is printed, because escaping and formatting copy it many times. */
+    private static final long MAX_PRINTED_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
+    private final Console console;
+    private final boolean json;
+
+    LogLines(Console console, boolean json) {
+        this.console = console;
+        this.json = json;
+    }
+
+    void print(String kind, Map<String, Object> members) {
+        if (json) {
+            Map<String, Object> line = new LinkedHashMap<>();
+            line.put("kind", kind);
+            line.putAll(members);
+            console.line(Json.of(line));
+            return;
+        }
+        StringBuilder text = new StringBuilder(kind);
+        members.forEach((name, value) ->
+                text.append(' ').append(name).append('=').append(value instanceof CharSequence ? plain(value) : value));
+        console.line(text.toString());
+    }
+
+    /** Texts with spaces are quoted as in JSON. */
+    private static String plain(Object value) {
+        String text = value.toString();
+        return text.isEmpty() || text.chars().anyMatch(c -> c <= ' ' || c == '"') ? Json.of(text) : text;
+    }
+
+    /** An entry; its checksums were good, or it would not have been found. */
+    void entry(InspectedEntry entry) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("lsn", entry.lsn());
+        line.put("epoch", entry.leaderEpoch());
+        line.put("type", entry.type());
+        line.put("topicId", entry.topicId().toString());
+        line.put("partition", entry.partition());
+        if (entry.batch().isPresent()) {
+            ByteBuffer batch = entry.batch().get();
+            line.put("baseOffset", BatchHeader.baseOffset(batch, 0));
+            line.put("lastOffset", BatchHeader.lastOffset(batch, 0));
+            line.put("records", BatchHeader.count(batch, 0));
+            line.put("maxTimestamp", BatchHeader.maxTimestamp(batch, 0));
+            line.put("producerId", BatchHeader.producerId(batch, 0));
+            line.put("producerEpoch", BatchHeader.producerEpoch(batch, 0));
+            line.put("baseSequence", BatchHeader.baseSequence(batch, 0));
+            line.put("codec", codec(batch));
+            line.put("bytes", BatchHeader.sizeInBytes(batch, 0));
+        } else {
+            line.put("offset", entry.offset());
+        }
+        line.put("position", entry.position());
+        line.put("crc", "ok");
+        print("entry", line);
+    }
+
+    private static String codec(ByteBuffer batch) {
+        try {
+            return CompressionType.forId(BatchHeader.compression(batch, 0)).name;
+        } catch (IllegalArgumentException e) {
+            return "unknown";
+        }
+    }
+
+    void records(ByteBuffer batch) {
+        try (RecordStream record = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
+            while (record.next()) {
+                Map<String, Object> line = new LinkedHashMap<>();
+                line.put("offset", record.offset());
+                line.put("timestamp", record.timestamp());
+                put(line, "key", record);
+                put(line, "value", record);
+                line.put("headers", record.readVarint());
+                print("record", line);
+            }
+        } catch (DecompressionLimitException e) {
+            print("skipped", Map.of("reason", e.getMessage()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void put(Map<String, Object> line, String name, RecordStream record) throws IOException {
+        int length = record.readVarint();
+        if (length < 0) {
+            line.put(name, null);
+            return;
+        }
+        if (length > MAX_PRINTED_BYTES) {
+            record.skip(length);
+            line.put(name + "Bytes", length);
+            return;
+        }
+        byte[] copy = new byte[length];
+        record.read(copy, length);
+        try {
+            line.put(
+                    name,
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(copy))
+                            .toString());
+        } catch (CharacterCodingException e) {
+            line.put(name + "Base64", Base64.getEncoder().encodeToString(copy));
+        }
+    }
+}

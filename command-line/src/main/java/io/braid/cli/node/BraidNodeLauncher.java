@@ -1,0 +1,53 @@
+package io.braid.cli.node;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import io.braid.broker.BraidNode;
+import io.braid.broker.NodeStartException;
+import io.braid.broker.config.NodeConfig;
+import io.braid.cli.console.CliException;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/** Starts the real node. */
+public final class BraidNodeLauncher implements NodeLauncher {
+
+    @Override
+    public Running start(NodeConfig config) {
+        try {
+            BraidNode node = BraidNode.start(config);
+            Thread.setDefaultUncaughtExceptionHandler(node::onThreadDied);
+            return new RunningNode(node);
+        } catch (NodeStartException e) {
+            throw CliException.failed(e.getMessage(), e);
+        }
+    }
+
+    private record RunningNode(BraidNode node) implements Running {
+
+        @Override
+        public String readyLine(long startedMs) {
+            return node.readyLine(startedMs);
+        }
+
+        @Override
+        public Optional<String> awaitStopped() throws InterruptedException {
+            return node.awaitStopped();
+        }
+
+        @Override
+        public void close() {
+            silenceRatis();
+            node.close();
+        }
+
+        /** In an orderly end Ratis reports peers that still call as errors, with a stack trace each. */
+        private static void silenceRatis() {
+            if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
+                loggers.getLoggerList().stream()
+                        .filter(logger -> logger.getName().startsWith("org.apache.ratis"))
+                        .forEach(logger -> logger.setLevel(Level.OFF));
+            }
+        }
+    }
+}

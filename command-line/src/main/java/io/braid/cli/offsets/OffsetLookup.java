@@ -1,0 +1,152 @@
+package io.braid.cli.offsets;
+
+import io.braid.cli.connection.Answers;
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.Failure;
+import io.braid.client.ClientConfig;
+import io.braid.client.ClusterClient;
+import io.braid.client.consumer.Consumer;
+import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.OffsetReset;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Where logs of partitions begin and end, and what is where in them. By Braid's own client: Kafka's takes the metadata of whole topics
+ * for it, however large they are. That is used where there are settings for it. Used by one thread; methods block.
+ */
+public final class OffsetLookup implements AutoCloseable {
+    public static final long LATEST = -1;
+    public static final long EARLIEST = -2;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final Admin admin; // null when Braid's client is used, which is null otherwise
+    private final ClusterClient cluster;
+    private final Consumer<byte[], byte[]> consumer;
+    private final Map<String, OptionalInt> partitionCounts = new HashMap<>();
+
+    private OffsetLookup(Admin admin, ClusterClient cluster, Consumer<byte[], byte[]> consumer) {
+        this.admin = admin;
+        this.cluster = cluster;
+        this.consumer = consumer;
+    }
+
+    public static OffsetLookup open(ClientOptions options, Admin admin) {
+        if (options.hasProperties()) {
+            return new OffsetLookup(admin, null, null);
+        }
+        String bootstrap = options.reachable();
+        ClientConfig.Builder config = ClientConfig.builder(bootstrap).requestTimeout(PATIENCE);
+        options.setUp(config);
+        return new OffsetLookup(
+                null,
+                ClusterClient.open(config.build()),
+                Consumer.builder(bootstrap, Deserializer.bytes(), Deserializer.bytes())
+                        .client(options::setUp)
+                        .offsetReset(OffsetReset.none())
+                        .apiTimeout(PATIENCE)
+                        .build());
+    }
+
+    /**
+     * An offset in each partition.
+     *
+     * @param at {@link #LATEST}, {@link #EARLIEST}, or a timestamp, whose first record at or after it is meant: negative where there is
+     *     none
+     * @param failed told of partitions that cannot be asked, such as those of a deleted topic; they are left out
+     */
+    public Map<TopicPartition, Long> of(
+            Collection<TopicPartition> partitions, long at, BiConsumer<TopicPartition, Throwable> failed) {
+        if (admin != null) {
+            return byAdmin(partitions, at, failed);
+        }
+        List<TopicPartition> there = existing(partitions, failed);
+        if (at == EARLIEST) {
+            return consumer.beginningOffsets(there);
+        }
+        if (at == LATEST) {
+            return consumer.endOffsets(there);
+        }
+        Map<TopicPartition, Long> times = new HashMap<>();
+        there.forEach(partition -> times.put(partition, at));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        consumer.offsetsForTimes(times).forEach((partition, found) -> offsets.put(partition, found.offset()));
+        return offsets;
+    }
+
+    /** Moves offsets by a number of records, for partitions of views only. Kafka's client cannot do that, so the result is empty if it is used. */
+    public Map<TopicPartition, Long> shiftInViews(Map<TopicPartition, Long> offsets, long records) {
+        return admin == null ? ViewShifts.shift(cluster, IsolationLevel.READ_UNCOMMITTED, offsets, records) : Map.of();
+    }
+
+    /** The client would wait for topics that do not exist. */
+    private List<TopicPartition> existing(
+            Collection<TopicPartition> partitions, BiConsumer<TopicPartition, Throwable> failed) {
+        Map<String, CompletableFuture<OptionalInt>> asked = new HashMap<>();
+        for (TopicPartition partition : partitions) {
+            if (!partitionCounts.containsKey(partition.topic())) {
+                asked.computeIfAbsent(partition.topic(), cluster::countPartitions);
+            }
+        }
+        try {
+            asked.forEach((topic, count) -> partitionCounts.put(topic, count.join()));
+        } catch (CompletionException e) {
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
+        }
+        List<TopicPartition> existing = new ArrayList<>();
+        for (TopicPartition partition : partitions) {
+            if (partition.partition() < partitionCounts.get(partition.topic()).orElse(0)) {
+                existing.add(partition);
+            } else {
+                failed.accept(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION.exception());
+            }
+        }
+        return existing;
+    }
+
+    private Map<TopicPartition, Long> byAdmin(
+            Collection<TopicPartition> partitions, long at, BiConsumer<TopicPartition, Throwable> failed) {
+        OffsetSpec spec = at == LATEST
+                ? OffsetSpec.latest()
+                : at == EARLIEST ? OffsetSpec.earliest() : OffsetSpec.forTimestamp(at);
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        partitions.forEach(partition -> asked.put(partition, spec));
+        var answers = admin.listOffsets(asked);
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (TopicPartition partition : asked.keySet()) {
+            try {
+                offsets.put(
+                        partition,
+                        Answers.await(answers.partitionResult(partition)).offset());
+            } catch (InterruptException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                failed.accept(partition, e);
+            }
+        }
+        return offsets;
+    }
+
+    @Override
+    public void close() {
+        if (admin == null) {
+            consumer.close();
+            cluster.close();
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.braid.cli.offsets;
+
+import io.braid.cli.console.Failure;
+import io.braid.client.ClusterClient;
+import io.braid.client.network.BrokerLink;
+import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.ViewQuery;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Moves offsets in views by a number of records. A view's offsets have gaps, so only the partition leader can do that. Used by one thread for one
+ * operation; blocks.
+ */
+public final class ViewShifts {
+    /** The first version of ListOffsets with tagged fields. */
+    private static final int VERSION = 6;
+
+    private static final long RETRY_MS = 100;
+
+    private final ClusterClient cluster;
+    private final IsolationLevel isolation;
+    private final Map<TopicPartition, ViewQuery> pending = new HashMap<>();
+    private final Map<TopicPartition, Long> shifted = new HashMap<>();
+
+    private ViewShifts(ClusterClient cluster, IsolationLevel isolation) {
+        this.cluster = cluster;
+        this.isolation = isolation;
+    }
+
+    /**
+     * Returns the shifted offsets of the partitions that belong to views; other partitions are omitted.
+     *
+     * @param records negative values move backwards
+     */
+    public static Map<TopicPartition, Long> shift(
+            ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> offsets, long records) {
+        ViewShifts shifts = new ViewShifts(cluster, isolation);
+        offsets.forEach((partition, offset) -> shifts.pending.put(partition, ViewQuery.shift(offset, records)));
+        long timeoutNs = cluster.config().requestTimeout().toNanos();
+        long deadlineNs = System.nanoTime() + timeoutNs;
+        while (!shifts.pending.isEmpty()) {
+            try {
+                shifts.queryLeaders();
+                deadlineNs = System.nanoTime() + timeoutNs;
+            } catch (RetriableException e) {
+                if (System.nanoTime() - deadlineNs >= 0) {
+                    throw e;
+                }
+                cluster.refresh();
+                pause();
+            }
+        }
+        return shifts.shifted;
+    }
+
+    private void queryLeaders() {
+        Map<String, CompletableFuture<TopicRoute>> routes = new HashMap<>();
+        pending.keySet().forEach(partition -> routes.computeIfAbsent(partition.topic(), cluster::use));
+        Map<Integer, Map<String, ListOffsetsTopic>> byLeader = new LinkedHashMap<>();
+        pending.forEach((partition, query) -> {
+            TopicRoute route = await(routes.get(partition.topic()));
+            int leader = partition.partition() < route.partitionCount()
+                    ? cluster.routing().leader(route, partition.partition())
+                    : -1;
+            if (leader < 0) {
+                throw Errors.LEADER_NOT_AVAILABLE.exception("partition " + partition + " has no leader");
+            }
+            ListOffsetsPartition data = new ListOffsetsPartition()
+                    .setPartitionIndex(partition.partition())
+                    .setTimestamp(OffsetLookup.LATEST);
+            query.addTo(data);
+            byLeader.computeIfAbsent(leader, id -> new HashMap<>())
+                    .computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                    .partitions()
+                    .add(data);
+        });
+        byLeader.forEach((leader, topics) -> {
+            ListOffsetsRequestData request = new ListOffsetsRequestData()
+                    .setReplicaId(-1)
+                    .setIsolationLevel(isolation.id())
+                    .setTopics(List.copyOf(topics.values()));
+            ListOffsetsResponseData response = await(cluster.askBroker(leader, "offsets", link -> send(link, request)));
+            response.topics().forEach(topic -> topic.partitions()
+                    .forEach(data -> onResponse(new TopicPartition(topic.name(), data.partitionIndex()), data)));
+            if (response.topics().isEmpty()) { // the broker is too old to have views
+                pending.keySet().removeIf(partition -> topics.containsKey(partition.topic()));
+            }
+        });
+    }
+
+    private CompletableFuture<ListOffsetsResponseData> send(BrokerLink link, ListOffsetsRequestData request) {
+        short version = link.versions().version(ApiKeys.LIST_OFFSETS, VERSION);
+        return version < VERSION
+                ? CompletableFuture.completedFuture(new ListOffsetsResponseData())
+                : link.send(
+                                ApiKeys.LIST_OFFSETS.id,
+                                version,
+                                request,
+                                cluster.config().requestTimeout())
+                        .thenApply(ListOffsetsResponseData.class::cast);
+    }
+
+    private void onResponse(TopicPartition partition, ListOffsetsPartitionResponse response) {
+        Errors.forCode(response.errorCode()).maybeThrow();
+        ViewQuery query = pending.remove(partition);
+        OptionalLong passed = ViewQuery.recordsIn(response);
+        if (query != null && passed.isPresent()) {
+            shifted.put(partition, response.offset());
+            long left = query.records() - Long.signum(query.records()) * passed.getAsLong();
+            if (left != 0 && response.offset() != query.offset()) {
+                pending.put(partition, ViewQuery.shift(response.offset(), left));
+            }
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+}

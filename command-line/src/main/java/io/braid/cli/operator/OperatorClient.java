@@ -1,0 +1,246 @@
+package io.braid.cli.operator;
+
+import io.braid.broker.config.HostPort;
+import io.braid.broker.operate.DescribeShardsRequest;
+import io.braid.broker.operate.DescribeShardsResponse;
+import io.braid.broker.operate.OperatorApis;
+import io.braid.broker.operate.OperatorResponse;
+import io.braid.broker.operate.RestartCheck;
+import io.braid.broker.operate.RestartCheckRequest;
+import io.braid.broker.operate.RestartCheckResponse;
+import io.braid.broker.operate.ShardStatsRequest;
+import io.braid.broker.operate.ShardStatsResponse;
+import io.braid.broker.shard.ShardStatus;
+import io.braid.cli.console.Failure;
+import io.braid.client.network.ClientSecurity;
+import io.braid.client.network.LoginExchange;
+import io.braid.controller.Command;
+import io.braid.controller.CommandCodec;
+import io.braid.controller.CommandResult;
+import io.braid.controller.Proposal;
+import io.braid.controller.RequestId;
+import io.braid.image.BrokerImage;
+import io.braid.image.Endpoint;
+import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.quorum.message.SubmitCommandRequest;
+import io.braid.quorum.message.SubmitCommandResponse;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Talks to brokers in the requests of operators. Blocks; used by one thread. */
+public final class OperatorClient implements AutoCloseable {
+    private static final short VERSION = 0;
+
+    private final EventLoopGroup group;
+    private final Duration timeout;
+    private final ClientSecurity security;
+    private final List<HostPort> brokers;
+    private int next; // of the brokers, when another is needed
+    private ProtocolClient atHand;
+    private final Map<Integer, ProtocolClient> byBroker = new HashMap<>();
+
+    private OperatorClient(EventLoopGroup group, Duration timeout, ClientSecurity security, List<HostPort> brokers) {
+        this.security = security;
+        this.group = group;
+        this.timeout = timeout;
+        this.brokers = List.copyOf(brokers);
+    }
+
+    /**
+     * Connects to the first of the brokers that can be reached.
+     *
+     * @throws IOException none can; with one line
+     */
+    public static OperatorClient connect(List<HostPort> brokers, Duration timeout, ClientSecurity security)
+            throws IOException, InterruptedException {
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        OperatorClient client = new OperatorClient(group, timeout, security, brokers);
+        try {
+            client.connectToNext();
+            return client;
+        } catch (IOException e) {
+            shutDown(group);
+            throw e;
+        }
+    }
+
+    private void connectToNext() throws IOException, InterruptedException {
+        IOException problem = new IOException("no broker is named");
+        for (int tries = 0; tries < brokers.size(); tries++) {
+            HostPort broker = brokers.get(next);
+            next = (next + 1) % brokers.size();
+            try {
+                atHand = connect(broker.host(), broker.port());
+                return;
+            } catch (IOException e) {
+                // What the network layer adds is the address, which is named already.
+                problem = new IOException(e.getMessage().replaceFirst(": /[^ ]*$", ""), e);
+            }
+        }
+        throw problem;
+    }
+
+    private ProtocolClient connect(String host, int port) throws IOException, InterruptedException {
+        ConnectOptions options = new ConnectOptions("braid-cli", timeout, security.tls(), security.verifiesHostname());
+        ProtocolClient client =
+                await(ProtocolClient.connect(host, port, OperatorApis.WITH_LOGIN, group, options), timeout);
+        if (security.login().isPresent()) {
+            try {
+                await(LoginExchange.run(client, security.login().get(), host, timeout), timeout);
+            } catch (IOException e) {
+                client.close();
+                throw new IOException(host + ":" + port + ": " + e.getMessage(), e);
+            }
+        }
+        return client;
+    }
+
+    /**
+     * Brokers, pools and shards.
+     *
+     * @param topic whose pools are to be shown with all topics in them; "" for none
+     */
+    public DescribeShardsResponse describe(String topic) throws IOException, InterruptedException {
+        return checked(
+                ask(OperatorApis.DESCRIBE_SHARDS, new DescribeShardsRequest(topic), DescribeShardsResponse.class));
+    }
+
+    /** What each running broker holds, by broker and shard; a broker that does not answer is left out. */
+    Map<Integer, Map<Integer, ShardStatus>> stats(DescribeShardsResponse cluster)
+            throws IOException, InterruptedException {
+        Map<Integer, Map<Integer, ShardStatus>> stats = new TreeMap<>();
+        boolean gateway = cluster.listener().isEmpty();
+        for (BrokerImage broker : cluster.image().brokers()) {
+            if (gateway && !broker.fenced()) {
+                statsThroughGateway(broker.id()).ifPresent(of -> stats.put(broker.id(), of));
+                continue;
+            }
+            Optional<Endpoint> at = broker.endpoint(cluster.listener());
+            if (!broker.fenced() && at.isPresent()) {
+                statsOf(broker.id(), at.get()).ifPresent(of -> stats.put(broker.id(), of));
+            }
+        }
+        return stats;
+    }
+
+    private Optional<Map<Integer, ShardStatus>> statsThroughGateway(int broker) throws InterruptedException {
+        try {
+            ShardStatsResponse answer =
+                    checked(ask(OperatorApis.SHARD_STATS, new ShardStatsRequest(broker), ShardStatsResponse.class));
+            return answer.brokerId() == broker ? Optional.of(byShard(answer)) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty(); // it may have stopped a moment ago
+        }
+    }
+
+    private static Map<Integer, ShardStatus> byShard(ShardStatsResponse answer) {
+        Map<Integer, ShardStatus> shards = new TreeMap<>();
+        answer.shards().forEach(shard -> shards.put(shard.shardId(), shard));
+        return shards;
+    }
+
+    private Optional<Map<Integer, ShardStatus>> statsOf(int broker, Endpoint at) throws InterruptedException {
+        try {
+            ProtocolClient client = byBroker.get(broker);
+            if (client == null || !client.isOpen()) {
+                client = connect(at.host(), at.port());
+                byBroker.put(broker, client);
+            }
+            ShardStatsResponse answer =
+                    checked(ask(client, OperatorApis.SHARD_STATS, new ShardStatsRequest(), ShardStatsResponse.class));
+            return Optional.of(byShard(answer));
+        } catch (IOException e) {
+            // It may have stopped a moment ago; what it holds is shown as unknown. Its host may come back without
+            // ending the connection.
+            Optional.ofNullable(byBroker.remove(broker)).ifPresent(ProtocolClient::close);
+            return Optional.empty();
+        }
+    }
+
+    /** Why a broker may not be stopped now. */
+    public List<RestartCheck.Reason> restartCheck(int brokerId) throws IOException, InterruptedException {
+        return checked(ask(OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
+                .reasons();
+    }
+
+    /**
+     * Has a command carried out.
+     *
+     * @throws IOException it was refused as a whole; with one line
+     */
+    public CommandResult submit(Command command) throws IOException, InterruptedException {
+        byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
+        CommandResult result = ask(
+                        OperatorApis.SUBMIT_COMMAND, new SubmitCommandRequest(bytes), SubmitCommandResponse.class)
+                .result();
+        if (!result.ok()) {
+            throw new IOException(result.message().isEmpty() ? result.error().message() : result.message());
+        }
+        return result;
+    }
+
+    private static <T extends OperatorResponse> T checked(T answer) throws IOException {
+        if (answer.error() != Errors.NONE) {
+            throw new IOException(answer.message());
+        }
+        return answer;
+    }
+
+    /** Asks the broker at hand; when it does not answer, the others. Who commands the same twice gets the same. */
+    private <T extends ApiMessage> T ask(short api, ApiMessage request, Class<T> type)
+            throws IOException, InterruptedException {
+        for (int tries = 1; ; tries++) {
+            try {
+                return ask(atHand, api, request, type);
+            } catch (IOException e) {
+                if (tries == brokers.size()) {
+                    throw e;
+                }
+                atHand.close();
+                connectToNext();
+            }
+        }
+    }
+
+    private <T extends ApiMessage> T ask(ProtocolClient client, short api, ApiMessage request, Class<T> type)
+            throws IOException, InterruptedException {
+        return type.cast(await(client.send(api, VERSION, request, timeout), timeout));
+    }
+
+    private static <T> T await(CompletableFuture<T> answer, Duration timeout) throws IOException, InterruptedException {
+        try {
+            return answer.get(timeout.toMillis() + 500, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(Failure.oneLine(e), e);
+        } catch (TimeoutException e) {
+            throw new IOException("no answer within " + timeout.toSeconds() + " s", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        byBroker.values().forEach(ProtocolClient::close);
+        atHand.close();
+        shutDown(group);
+    }
+
+    private static void shutDown(EventLoopGroup group) {
+        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

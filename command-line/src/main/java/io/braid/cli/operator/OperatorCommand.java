@@ -1,0 +1,95 @@
+package io.braid.cli.operator;
+
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.controller.CommandResult;
+import io.braid.protocol.json.Json;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
+
+/** What the commands of operators have in common. */
+public abstract class OperatorCommand implements Callable<Integer> {
+    @Mixin
+    private OperatorOptions options = new OperatorOptions();
+
+    private final Console console;
+
+    protected OperatorCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public final Integer call() throws InterruptedException {
+        check();
+        return options.call(console, this::run);
+    }
+
+    /** Looks at the options before anybody is asked; throws a {@link CliException} when they make no sense. */
+    protected void check() {}
+
+    /** Does it; the exit code. */
+    protected abstract int run(OperatorClient client) throws IOException, InterruptedException;
+
+    protected boolean json() {
+        return options.json();
+    }
+
+    protected void text(String line) {
+        console.line(line);
+    }
+
+    /** Lets the reader see what was printed so far. */
+    public void flush() {
+        console.flush();
+    }
+
+    protected void problem(String line) {
+        console.error(line);
+    }
+
+    /** Prints one object. */
+    public void print(Map<String, Object> line) {
+        console.line(
+                options.json()
+                        ? Json.of(line)
+                        : line.entrySet().stream()
+                                .map(entry -> entry.getKey() + "=" + plain(entry.getValue()))
+                                .collect(Collectors.joining(" ")));
+    }
+
+    private static String plain(Object value) {
+        return value instanceof List<?> list
+                ? list.isEmpty() ? "-" : list.stream().map(String::valueOf).collect(Collectors.joining(","))
+                : String.valueOf(value);
+    }
+
+    /** Prints what became of one broker. */
+    protected void outcome(String what, int broker) {
+        if (json()) {
+            Map<String, Object> line = new LinkedHashMap<>();
+            line.put("broker", broker);
+            line.put("outcome", what);
+            print(line);
+        } else {
+            text(what + " broker " + broker);
+        }
+    }
+
+    /** Prints the items that failed; the exit code. */
+    protected int failures(CommandResult result) {
+        int code = ExitCode.DONE;
+        for (CommandResult.Item item : result.items()) {
+            if (!item.ok()) {
+                problem(item.message());
+                code = ExitCode.FAILED;
+            }
+        }
+        return code;
+    }
+}

@@ -1,0 +1,74 @@
+package io.braid.cli.operator;
+
+import io.braid.broker.config.HostPort;
+import io.braid.cli.connection.BootstrapOption;
+import io.braid.cli.connection.SecurityOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Which brokers an operator's command talks to, and how it prints. */
+final class OperatorOptions {
+
+    @Mixin
+    private BootstrapOption bootstrap = new BootstrapOption();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            description = "How long to wait for an answer. Default: 10.")
+    private int timeoutSeconds;
+
+    @Mixin
+    private SecurityOptions security = new SecurityOptions();
+
+    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    private boolean json;
+
+    boolean json() {
+        return json;
+    }
+
+    /** What is done with the cluster. */
+    @FunctionalInterface
+    interface Work {
+        int with(OperatorClient client) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Does something with the cluster.
+     *
+     * @return the exit code
+     * @throws CliException when it refuses, or does not answer
+     */
+    int call(Console console, Work work) throws InterruptedException {
+        if (timeoutSeconds < 1) {
+            throw CliException.usage("--timeout must be at least 1");
+        }
+        security.warnOfUnused(console);
+        try (OperatorClient client =
+                OperatorClient.connect(brokers(), Duration.ofSeconds(timeoutSeconds), security.forBraid(Map.of()))) {
+            return work.with(client);
+        } catch (IOException e) {
+            throw CliException.failed(mismatch().orElse(e.getMessage()), e);
+        }
+    }
+
+    /** Brokers hang up on those who talk to them in the wrong way, which says little. */
+    private Optional<String> mismatch() {
+        return brokers().stream()
+                .flatMap(broker -> security.mismatch(broker, Map.of()).stream())
+                .findFirst();
+    }
+
+    private List<HostPort> brokers() {
+        return bootstrap.brokers(security, Map.of());
+    }
+}

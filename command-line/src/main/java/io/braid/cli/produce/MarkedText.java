@@ -1,0 +1,170 @@
+package io.braid.cli.produce;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Converts text that starts with a byte order mark to UTF-8 without the mark, and {@code \r\n} to {@code \n}.
+ *
+ * <p>Binary data can start with the same bytes, so the first line decides: unless it is text, the whole input is left unchanged.
+ * A later line that cannot be decoded keeps its bytes. Confined to one thread.
+ */
+final class MarkedText extends InputStream {
+    private static final List<Charset> CHARSETS =
+            List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
+    private static final int MAX_MARK_BYTES = 3;
+    private static final char ESCAPE = 0x1B;
+
+    private final InputStream in;
+    private final Charset charset;
+    private final byte[] newline;
+    private final int maxLineBytes;
+    private ByteBuffer converted = ByteBuffer.allocate(0);
+
+    private MarkedText(InputStream in, Charset charset, int maxLineBytes) {
+        this.in = new BufferedInputStream(in);
+        this.charset = charset;
+        this.newline = "\n".getBytes(charset);
+        this.maxLineBytes = maxLineBytes;
+    }
+
+    /**
+     * Returns the converted input if it is marked text, and the unchanged input otherwise. Waits for the first line only if the
+     * input starts with a mark.
+     *
+     * @param maxLineBytes the longest line to convert, in the input's encoding
+     */
+    static InputStream of(InputStream in, int maxLineBytes) throws IOException {
+        PushbackInputStream all = new PushbackInputStream(in, MAX_MARK_BYTES);
+        for (Charset charset : CHARSETS) {
+            if (skip(all, mark(charset))) {
+                return new MarkedText(all, charset, maxLineBytes).start();
+            }
+        }
+        return all;
+    }
+
+    private static byte[] mark(Charset charset) {
+        return "\uFEFF".getBytes(charset);
+    }
+
+    private static boolean skip(PushbackInputStream in, byte[] mark) throws IOException {
+        for (int i = 0; i < mark.length; i++) {
+            int next = in.read();
+            if (next != Byte.toUnsignedInt(mark[i])) {
+                if (next >= 0) {
+                    in.unread(next);
+                }
+                in.unread(mark, 0, i);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private InputStream start() throws IOException {
+        byte[] first = readLine();
+        if (isText(first)) {
+            converted = convert(first);
+            return this;
+        }
+        InputStream consumed =
+                new SequenceInputStream(new ByteArrayInputStream(mark(charset)), new ByteArrayInputStream(first));
+        return new SequenceInputStream(consumed, in);
+    }
+
+    /** Almost any bytes decode as UTF-16, so a final single-byte newline also indicates binary data. */
+    private boolean isText(byte[] line) {
+        boolean foreignNewline = line.length > 0 && line[line.length - 1] == '\n' && !endsWithNewline(line);
+        return line.length <= maxLineBytes
+                && !foreignNewline
+                && decode(line)
+                        .filter(text -> text.chars().noneMatch(MarkedText::isBinary))
+                        .isPresent();
+    }
+
+    private static boolean isBinary(int c) {
+        return c < ' ' && !Character.isWhitespace(c) && c != ESCAPE;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        if (length == 0) {
+            return 0;
+        }
+        if (!converted.hasRemaining()) {
+            byte[] line = readLine();
+            if (line.length == 0) {
+                return -1;
+            }
+            if (line.length > maxLineBytes) {
+                throw new IOException("a line is longer than " + maxLineBytes + " bytes");
+            }
+            converted = convert(line);
+        }
+        int count = Math.min(length, converted.remaining());
+        converted.get(into, offset, count);
+        return count;
+    }
+
+    /** Reads a line including its newline, or stops just beyond the limit. Returns no bytes at the end of the input. */
+    private byte[] readLine() throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        byte[] unit = new byte[newline.length];
+        while (line.size() <= maxLineBytes) {
+            int count = in.readNBytes(unit, 0, unit.length);
+            line.write(unit, 0, count);
+            if (count < unit.length || Arrays.equals(unit, newline)) {
+                break;
+            }
+        }
+        return line.toByteArray();
+    }
+
+    private ByteBuffer convert(byte[] line) {
+        Optional<String> text = decode(line);
+        if (text.isPresent()) {
+            return ByteBuffer.wrap(text.get().replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        if (!endsWithNewline(line)) {
+            return ByteBuffer.wrap(line);
+        }
+        int end = line.length - newline.length;
+        line[end] = '\n';
+        return ByteBuffer.wrap(line, 0, end + 1);
+    }
+
+    private boolean endsWithNewline(byte[] line) {
+        int end = line.length - newline.length;
+        return end >= 0
+                && end % newline.length == 0
+                && Arrays.equals(line, end, line.length, newline, 0, newline.length);
+    }
+
+    private Optional<String> decode(byte[] line) {
+        try {
+            return Optional.of(
+                    charset.newDecoder().decode(ByteBuffer.wrap(line)).toString());
+        } catch (CharacterCodingException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.braid.cli.produce;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.settings.KafkaSettings;
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.ProducerBuilder;
+import io.braid.client.producer.Serializer;
+import io.braid.protocol.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes the lines of standard input to a topic. */
+@Command(
+        name = "produce",
+        description = {
+            "Writes each line of standard input to a topic as a record, byte for byte.",
+            "A line ends at a newline, which is not part of the record; a last line without one is a record too."
+                    + " Lines without a key are spread over the partitions: a file comes back in order from a topic of"
+                    + " one partition, or with --partition.",
+            "Text that starts with a byte order mark (UTF-8 or UTF-16) is converted to UTF-8, without the mark and"
+                    + " without carriage returns before newlines. Bytes that are not text are stored unchanged. Use --raw"
+                    + " for binary data, which can resemble marked text."
+        },
+        sortOptions = false)
+public final class ProduceCommand implements Callable<Integer> {
+
+    private static final int MAX_LINE_BYTES = 64 << 20;
+    private static final int MAX_REQUEST_BYTES = MAX_LINE_BYTES + (1 << 20);
+    private static final int BUFFER_BYTES = 160 << 20; // room for two records of the largest size
+    private static final int BATCH_BYTES = 128 << 10;
+    private static final int MAX_BLOCK_MS = 15_000;
+
+    @Parameters(paramLabel = "TOPIC", description = "Its name.")
+    private String topic = "";
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "TEXT",
+            defaultValue = "",
+            description = "Text between key and value of each line, such as :. Default: lines have no key.")
+    private String keySeparator;
+
+    @Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
+    private boolean raw;
+
+    @Option(names = "--partition", paramLabel = "N", description = "Partition. Default: by key, or spread.")
+    private Optional<Integer> partition = Optional.empty();
+
+    @Option(
+            names = "--if-end-is",
+            paramLabel = "OFFSET",
+            description =
+                    "Write all lines together, and only if their partition ends at this offset: if nobody has written there"
+                            + " since you read up to it.")
+    private Optional<Long> end = Optional.empty();
+
+    @Option(
+            names = "--acks",
+            paramLabel = "0|1|all",
+            defaultValue = "all",
+            description = "Replicas that must have a record. Default: ${DEFAULT-VALUE}.")
+    private String acks;
+
+    @Option(
+            names = "--compression",
+            paramLabel = "CODEC",
+            defaultValue = "none",
+            description = "none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
+    private String compression;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    public ProduceCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        byte[] separator = keySeparator.getBytes(StandardCharsets.UTF_8);
+        InputStream in = raw ? console.in() : MarkedText.of(console.in(), MAX_LINE_BYTES);
+        LineReader lines = new LineReader(in, MAX_LINE_BYTES);
+        if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
+            throw CliException.usage("--if-end-is takes an offset, 0 or more, and --acks all");
+        }
+        try (Producer<byte[], byte[]> producer = producer()) {
+            Optional<TogetherSender> together =
+                    end.map(offset -> new TogetherSender(producer, offset, MAX_REQUEST_BYTES));
+            LineProducer sender = new LineProducer(
+                    together.<RecordSender>map(all -> all).orElse(producer::send),
+                    together.<Runnable>map(all -> all::flush).orElse(producer::flush),
+                    topic,
+                    partition,
+                    separator);
+            sender.sendAll(lines);
+            print(sender);
+        }
+        return ExitCode.DONE;
+    }
+
+    private Producer<byte[], byte[]> producer() {
+        ProducerBuilder<byte[], byte[]> builder = Producer.builder(
+                        options.reachable(), Serializer.bytes(), Serializer.bytes())
+                .client(options::setUp);
+        Map<String, String> settings = options.settings(Map.of(
+                ProducerConfig.ACKS_CONFIG, acks,
+                ProducerConfig.COMPRESSION_TYPE_CONFIG, compression,
+                ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES,
+                ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES,
+                ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES,
+                ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS));
+        options.warn(console, KafkaSettings.apply(settings, builder));
+        if (end.isPresent() && !builder.config().idempotent()) {
+            throw CliException.usage("--if-end-is requires acks=all and enable.idempotence=true");
+        }
+        return builder.build();
+    }
+
+    private void print(LineProducer sender) {
+        console.line(
+                options.json()
+                        ? Json.of(sender.summary())
+                        : "produced " + sender.records() + " records, " + sender.bytes() + " bytes, to " + topic);
+    }
+}

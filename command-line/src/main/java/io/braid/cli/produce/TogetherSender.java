@@ -1,0 +1,58 @@
+package io.braid.cli.produce;
+
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Failure;
+import io.braid.client.producer.AppendConflictException;
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.ProducerRecord;
+import io.braid.client.producer.RecordMetadata;
+import io.braid.client.producer.SendCallback;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/** Keeps all records until the end, and sends them together if their partition ends at an offset. Confined to one thread. */
+final class TogetherSender implements RecordSender {
+    private final Producer<byte[], byte[]> producer;
+    private final long end;
+    private final long maxBytes;
+    private final List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
+    private final List<SendCallback> callbacks = new ArrayList<>();
+    private long bytes;
+
+    /** @param maxBytes of all records; more could not be sent together */
+    TogetherSender(Producer<byte[], byte[]> producer, long end, long maxBytes) {
+        this.producer = producer;
+        this.end = end;
+        this.maxBytes = maxBytes;
+    }
+
+    @Override
+    public void send(ProducerRecord<byte[], byte[]> record, SendCallback callback) {
+        bytes += record.value().length;
+        if (bytes > maxBytes) {
+            throw new IllegalArgumentException("records that are written together have at most " + maxBytes + " bytes");
+        }
+        records.add(record);
+        callbacks.add(callback);
+    }
+
+    /** Sends what there is, and waits until its outcome was told. */
+    void flush() {
+        if (records.isEmpty()) {
+            return;
+        }
+        try {
+            List<RecordMetadata> written = producer.sendIfEndIs(end, records).get();
+            for (int i = 0; i < written.size(); i++) {
+                callbacks.get(i).onCompletion(written.get(i), null);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw CliException.failed("interrupted before the records were acknowledged", e);
+        } catch (ExecutionException e) {
+            String outcome = e.getCause() instanceof AppendConflictException ? "nothing was written: " : "";
+            throw CliException.failed(outcome + Failure.oneLine(e), e);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.braid.cli.quotas;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Deletes the quotas of one holder. */
+@Command(name = "delete", description = "Deletes all quotas of a user, client id or address.", sortOptions = false)
+final class QuotasDeleteCommand implements Callable<Integer> {
+
+    @Mixin
+    private QuotaHolder holder = new QuotaHolder();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    QuotasDeleteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        ClientQuotaEntity entity = holder.entity();
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            Map<String, Double> quotas = admin.describeClientQuotas(ClientQuotaFilter.all())
+                    .entities()
+                    .get()
+                    .get(entity);
+            if (quotas == null) {
+                throw CliException.failed(QuotaHolder.text(entity) + " has no quota");
+            }
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            entity,
+                            quotas.keySet().stream()
+                                    .map(key -> new ClientQuotaAlteration.Op(key, null))
+                                    .toList())))
+                    .all()
+                    .get();
+            console.line("deleted " + QuotaHolder.text(entity));
+            return ExitCode.DONE;
+        }
+    }
+}

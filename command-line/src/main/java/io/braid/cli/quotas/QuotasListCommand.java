@@ -1,0 +1,79 @@
+package io.braid.cli.quotas;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.PageClient;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.protocol.json.Json;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Lists quotas. */
+@Command(name = "list", description = "Prints all quotas.", sortOptions = false)
+final class QuotasListCommand implements Callable<Integer> {
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    QuotasListCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        if (PageClient.list(options, PageApis.QUOTAS, this::print)) {
+            return ExitCode.DONE;
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            Map<String, Map<String, Double>> sorted = new TreeMap<>();
+            admin.describeClientQuotas(ClientQuotaFilter.all())
+                    .entities()
+                    .get()
+                    .forEach((entity, quotas) -> sorted.put(QuotaHolder.text(entity), new TreeMap<>(quotas)));
+            sorted.forEach(this::print);
+            return ExitCode.DONE;
+        }
+    }
+
+    private void print(PageClient pages) {
+        String next = "";
+        do {
+            ListPageResponse page = pages.page(PageApis.QUOTAS, next, new DescribeClientQuotasRequestData());
+            for (EntryData entry : ((DescribeClientQuotasResponseData) page.answer()).entries()) {
+                Map<String, String> names = new HashMap<>();
+                entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
+                Map<String, Double> quotas = new TreeMap<>();
+                entry.values().forEach(value -> quotas.put(value.key(), value.value()));
+                print(QuotaHolder.text(new ClientQuotaEntity(names)), quotas);
+            }
+            next = page.next();
+        } while (!next.isEmpty());
+    }
+
+    private void print(String holder, Map<String, Double> quotas) {
+        if (options.json()) {
+            Map<String, Object> line = new LinkedHashMap<>();
+            line.put("holder", holder);
+            line.putAll(quotas);
+            console.line(Json.of(line));
+            return;
+        }
+        console.line(QuotaHolder.line(holder, quotas));
+    }
+}

@@ -1,0 +1,100 @@
+package io.braid.cli.quotas;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Sets quotas. */
+@Command(name = "set", description = "Sets quotas; those that are not named stay.", sortOptions = false)
+final class QuotasSetCommand implements Callable<Integer> {
+
+    @Mixin
+    private QuotaHolder holder = new QuotaHolder();
+
+    @Option(names = "--produce", paramLabel = "BYTES", description = "Bytes a second that are written.")
+    private Double produce;
+
+    @Option(names = "--consume", paramLabel = "BYTES", description = "Bytes a second that are read.")
+    private Double consume;
+
+    @Option(names = "--request-time", paramLabel = "PERCENT", description = "Share of the time of one network thread.")
+    private Double requestTime;
+
+    @Option(
+            names = "--mutations",
+            paramLabel = "PARTITIONS",
+            description = "Partitions a second that are created or deleted.")
+    private Double mutations;
+
+    @Option(names = "--connections", paramLabel = "N", description = "Connections a second that an address opens.")
+    private Double connections;
+
+    @Option(names = "--topics", paramLabel = "N", description = "Topics with the prefix.")
+    private Double topics;
+
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of all topics with the prefix.")
+    private Double partitions;
+
+    @Option(
+            names = "--stored",
+            paramLabel = "BYTES",
+            description = "Bytes that all topics with the prefix store, each partition counted once.")
+    private Double stored;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    QuotasSetCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        Map<String, Double> quotas = new LinkedHashMap<>();
+        put(quotas, "producer_byte_rate", produce);
+        put(quotas, "consumer_byte_rate", consume);
+        put(quotas, "request_percentage", requestTime);
+        put(quotas, "controller_mutation_rate", mutations);
+        put(quotas, "connection_creation_rate", connections);
+        put(quotas, "topics", topics);
+        put(quotas, "partitions", partitions);
+        put(quotas, "stored_bytes", stored);
+        List<Op> changes = new ArrayList<>();
+        quotas.forEach((key, value) -> changes.add(new Op(key, value)));
+        ClientQuotaEntity entity = holder.entity();
+        if (changes.isEmpty()) {
+            throw CliException.usage(
+                    "name a quota: --produce, --consume, --request-time, --mutations, --connections, --topics,"
+                            + " --partitions or --stored");
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
+                    .all()
+                    .get();
+            console.line(QuotaHolder.line(QuotaHolder.text(entity), quotas));
+            return ExitCode.DONE;
+        }
+    }
+
+    private static void put(Map<String, Double> quotas, String key, Double value) {
+        if (value != null) {
+            quotas.put(key, value);
+        }
+    }
+}

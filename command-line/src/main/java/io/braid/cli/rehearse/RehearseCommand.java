@@ -1,0 +1,184 @@
+package io.braid.cli.rehearse;
+
+import io.braid.broker.config.ConfigException;
+import io.braid.broker.config.NodeConfig;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.node.NodeLauncher;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.ToIntBiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Does once what a node and its clients do, in a directory that is deleted afterwards, so that {@code bin/braid} can
+ * archive the classes they use (-XX:DumpLoadedClassList): a node alone, and three that replicate, of which one is restarted and gets
+ * its leads back. What a node has to load when it is given a lead keeps the clients of that shard waiting.
+ */
+@Command(name = "rehearse", description = "Loads what a node and its clients use.", hidden = true)
+public final class RehearseCommand implements Callable<Integer> {
+
+    private static final Pattern KAFKA_ADDRESS = Pattern.compile(" kafka=([^ ,]+)");
+    private static final Pattern ADMIN_ADDRESS = Pattern.compile(" admin=([^ ]+):([0-9]+)");
+    private static final String TOPIC = "rehearsal";
+    private static final String LOADED_TOPIC = "loaded";
+    private static final List<List<String>> COMMANDS = List.of(
+            List.of("--help"),
+            List.of("version"),
+            List.of("topics", "create", TOPIC, "--partitions", "2"),
+            List.of("produce", TOPIC),
+            List.of("produce", TOPIC, "--compression", "lz4", "--key-separator", "e"),
+            List.of("produce", "made-when-asked-for"),
+            List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"),
+            List.of("consume", TOPIC, "--from-beginning", "--exit-at-end", "--json"),
+            List.of("topics", "list"),
+            List.of("topics", "describe", TOPIC),
+            List.of("topics", "alter", TOPIC, "--config", "retention.ms=1000"),
+            List.of("topics", "delete", TOPIC));
+
+    private static final List<List<String>> COMMANDS_AFTER_A_RESTART = List.of(
+            List.of("shards", "elect", "--all"),
+            List.of("produce", TOPIC),
+            List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"));
+
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    @Option(names = "--load", paramLabel = "ROUNDS", description = "Also puts the nodes under load, 14 MB a round.")
+    private int loadRounds;
+
+    private final Console console;
+    private final NodeLauncher launcher;
+    private final ToIntBiFunction<Console, String[]> commandLine;
+
+    /** Creates the command; {@code commandLine} runs another {@code braid} command and returns its exit code. */
+    public RehearseCommand(Console console, NodeLauncher launcher, ToIntBiFunction<Console, String[]> commandLine) {
+        this.commandLine = commandLine;
+        this.console = console;
+        this.launcher = launcher;
+    }
+
+    @Override
+    public Integer call() throws IOException, ConfigException {
+        Path directory = Files.createTempDirectory("braid-rehearsal");
+        try {
+            rehearseAlone(directory.resolve("alone"));
+            rehearseCluster(directory.resolve("cluster"));
+        } finally {
+            delete(directory);
+        }
+        return ExitCode.DONE;
+    }
+
+    private void rehearseAlone(Path directory) throws IOException, ConfigException {
+        NodeConfig config = NodeConfig.parse(Map.of(
+                "log.dirs", directory.toString(),
+                "listeners", "PLAINTEXT://127.0.0.1:0",
+                "controller.listener", "127.0.0.1:0",
+                "raft.listener", "127.0.0.1:0",
+                "admin.listener", "127.0.0.1:0"));
+        try (NodeLauncher.Running node = launcher.start(config)) {
+            String ready = node.readyLine(0);
+            Matcher address = KAFKA_ADDRESS.matcher(ready);
+            if (address.find()) {
+                COMMANDS.forEach(command -> run(command, address.group(1)));
+                load(address.group(1));
+            }
+            Matcher admin = ADMIN_ADDRESS.matcher(ready);
+            if (admin.find()) {
+                scrape(admin.group(1), Integer.parseInt(admin.group(2)));
+            }
+        }
+    }
+
+    private static void scrape(String host, int port) throws IOException {
+        try (Socket client = new Socket(host, port)) {
+            client.getOutputStream().write("GET /metrics HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            client.getInputStream().transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private void rehearseCluster(Path directory) throws IOException, ConfigException {
+        try (RehearsedCluster cluster = RehearsedCluster.start(launcher, directory)) {
+            String bootstrap = cluster.bootstrap();
+            run(List.of("topics", "create", TOPIC, "--partitions", "12"), bootstrap);
+            run(List.of("produce", TOPIC), bootstrap);
+            for (String protocol : List.of("classic", "consumer")) {
+                readInGroup(bootstrap, protocol);
+            }
+            load(bootstrap);
+            cluster.restart(1);
+            long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+            while (run(List.of("brokers", "restart-check", "2"), bootstrap) != ExitCode.DONE
+                    && System.nanoTime() < deadlineNs) {
+                Thread.onSpinWait();
+            }
+            COMMANDS_AFTER_A_RESTART.forEach(command -> run(command, bootstrap));
+        }
+    }
+
+    private void load(String bootstrap) {
+        if (loadRounds > 0) {
+            run(List.of("topics", "create", LOADED_TOPIC, "--partitions", "16"), bootstrap);
+            console.line("load records=" + new RehearsedLoad(bootstrap, LOADED_TOPIC, loadRounds).run());
+        }
+    }
+
+    private static void readInGroup(String bootstrap, String protocol) {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers", bootstrap,
+                "group.id", protocol,
+                "group.protocol", protocol,
+                "auto.offset.reset", "earliest");
+        ByteArrayDeserializer bytes = new ByteArrayDeserializer();
+        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(config, bytes, bytes)) {
+            consumer.subscribe(List.of(TOPIC));
+            long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+            while (consumer.poll(Duration.ofMillis(100)).isEmpty() && System.nanoTime() < deadlineNs) {
+                Thread.onSpinWait();
+            }
+            consumer.commitSync();
+        }
+    }
+
+    private int run(List<String> command, String bootstrap) {
+        byte[] input = "one line\nanother line\n".getBytes(StandardCharsets.UTF_8);
+        PrintStream errors = console.err();
+        Console scratch = new Console(new ByteArrayInputStream(input), OutputStream.nullOutputStream(), errors);
+        Stream<String> tail =
+                command.size() < 2 || command.contains("--help") ? Stream.empty() : Stream.of("--bootstrap", bootstrap);
+        return commandLine.applyAsInt(
+                scratch, Stream.concat(command.stream(), tail).toArray(String[]::new));
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder()).forEach(RehearseCommand::deleteOne);
+        }
+    }
+
+    private static void deleteOne(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

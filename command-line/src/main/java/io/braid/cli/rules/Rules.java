@@ -1,0 +1,133 @@
+package io.braid.cli.rules;
+
+import io.braid.broker.config.RuleName;
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.Failure;
+import io.braid.client.ClientConfig;
+import io.braid.client.ClusterClient;
+import io.braid.image.ClusterImage;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The rules of a cluster, by Kafka's requests for configs. Blocks; used by one thread. */
+final class Rules implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    /** Rules that are asked for at a time. */
+    private static final int PAGE = 500;
+
+    private static final int LIST_CONFIG_RESOURCES_VERSIONS = 1;
+
+    private final ClientOptions options;
+    private final Admin admin;
+
+    private Rules(ClientOptions options, Admin admin) {
+        this.options = options;
+        this.admin = admin;
+    }
+
+    static Rules connect(ClientOptions options) {
+        return new Rules(options, Admin.create(options.connected(Map.of())));
+    }
+
+    void alter(String prefix, Collection<AlterConfigOp> changes) throws InterruptedException, ExecutionException {
+        admin.incrementalAlterConfigs(Map.of(resource(prefix), changes)).all().get();
+    }
+
+    /** What the rule for a prefix sets; empty if there is none. */
+    Map<String, String> settings(String prefix) throws InterruptedException, ExecutionException {
+        return settings(List.of(prefix)).get(prefix);
+    }
+
+    /** Tells of the rules with certain prefixes, in the order of these. */
+    void forEach(Predicate<String> prefixes, BiConsumer<String, Map<String, String>> each)
+            throws InterruptedException, ExecutionException {
+        List<String> wanted = prefixes().stream().filter(prefixes).sorted().toList();
+        for (int from = 0; from < wanted.size(); from += PAGE) {
+            settings(wanted.subList(from, Math.min(wanted.size(), from + PAGE))).forEach((prefix, settings) -> {
+                if (!settings.isEmpty()) { // else deleted a moment ago
+                    each.accept(prefix, settings);
+                }
+            });
+        }
+    }
+
+    private Map<String, Map<String, String>> settings(List<String> prefixes)
+            throws InterruptedException, ExecutionException {
+        Map<String, Map<String, String>> found = new TreeMap<>();
+        admin.describeConfigs(prefixes.stream().map(Rules::resource).toList())
+                .all()
+                .get()
+                .forEach((resource, config) -> {
+                    Map<String, String> settings = new TreeMap<>();
+                    for (ConfigEntry entry : config.entries()) {
+                        if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                            settings.put(entry.name(), String.valueOf(entry.value()));
+                        }
+                    }
+                    found.put(RuleName.prefix(resource).orElseThrow(), settings);
+                });
+        return found;
+    }
+
+    private List<String> prefixes() throws InterruptedException, ExecutionException {
+        Collection<ConfigResource> all = options.hasProperties()
+                ? admin.listConfigResources(Set.of(ConfigResource.Type.TOPIC), new ListConfigResourcesOptions())
+                        .all()
+                        .get()
+                : askForRules();
+        return all.stream()
+                .flatMap(resource -> RuleName.prefix(resource).stream())
+                .toList();
+    }
+
+    /** Kafka's Admin client cannot ask for them without all topics. */
+    private List<ConfigResource> askForRules() {
+        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(PATIENCE);
+        options.setUp(config);
+        ListConfigResourcesRequestData request =
+                new ListConfigResourcesRequestData().setResourceTypes(List.of(ClusterImage.PREFIX_RULE_RESOURCE));
+        try (ClusterClient cluster = ClusterClient.open(config.build())) {
+            ListConfigResourcesResponseData answer = cluster.ask("of rules", link -> link.send(
+                                    ApiKeys.LIST_CONFIG_RESOURCES.id,
+                                    link.versions()
+                                            .version(ApiKeys.LIST_CONFIG_RESOURCES, LIST_CONFIG_RESOURCES_VERSIONS),
+                                    request,
+                                    PATIENCE)
+                            .thenApply(ListConfigResourcesResponseData.class::cast))
+                    .join();
+            Errors.forCode(answer.errorCode()).maybeThrow();
+            return answer.configResources().stream()
+                    .map(resource -> new ConfigResource(
+                            ConfigResource.Type.forId(resource.resourceType()), resource.resourceName()))
+                    .toList();
+        } catch (CompletionException e) {
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private static ConfigResource resource(String prefix) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, RuleName.of(prefix));
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+    }
+}

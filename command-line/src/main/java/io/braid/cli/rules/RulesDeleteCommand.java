@@ -1,0 +1,63 @@
+package io.braid.cli.rules;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Deletes a rule, or some of what it says. */
+@Command(
+        name = "delete",
+        description = "Deletes a rule; the topics stay, with what else holds for them.",
+        sortOptions = false)
+final class RulesDeleteCommand implements Callable<Integer> {
+
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix, as list prints it.")
+    private String prefix;
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "Only these settings.")
+    private List<String> keys = new ArrayList<>();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    RulesDeleteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        try (Rules rules = Rules.connect(options)) {
+            Set<String> set = rules.settings(prefix).keySet();
+            if (set.isEmpty()) {
+                throw CliException.failed("there is no rule for " + prefix);
+            }
+            for (String key : keys) {
+                if (!set.contains(key)) {
+                    throw CliException.failed("the rule for " + prefix + " does not set " + key);
+                }
+            }
+            rules.alter(
+                    prefix,
+                    (keys.isEmpty() ? set : keys)
+                            .stream()
+                                    .map(key ->
+                                            new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))
+                                    .toList());
+        }
+        console.line("deleted " + prefix + (keys.isEmpty() ? "" : " " + String.join(" ", keys)));
+        return ExitCode.DONE;
+    }
+}

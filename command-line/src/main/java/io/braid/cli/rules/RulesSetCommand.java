@@ -1,0 +1,56 @@
+package io.braid.cli.rules;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Sets what a rule says. */
+@Command(
+        name = "set",
+        description = "Sets settings of all topics whose names begin so; those that are not named stay.",
+        sortOptions = false)
+final class RulesSetCommand implements Callable<Integer> {
+
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "How the topics' names begin, such as devices.")
+    private String prefix;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "KEY=VALUE",
+            description = "Settings of a topic, and auto.create.topics.enable, num.partitions,"
+                    + " default.replication.factor and empty.topic.retention.ms.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    RulesSetCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        List<AlterConfigOp> changes = settings.entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        try (Rules rules = Rules.connect(options)) {
+            rules.alter(prefix, changes);
+        }
+        new RuleLines(console, options.json()).print(prefix, settings);
+        return ExitCode.DONE;
+    }
+}

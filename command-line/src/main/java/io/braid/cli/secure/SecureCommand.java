@@ -1,0 +1,231 @@
+package io.braid.cli.secure;
+
+import io.braid.broker.tls.CertificateAuthority;
+import io.braid.broker.tls.CertificateAuthority.Identity;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes what a new cluster needs so that only known clients and nodes may talk to it, and to let them see who it is. */
+@Command(
+        name = "secure",
+        description = {
+            "Makes an authority, certificates, a configuration for each node and an administrator with a password.",
+            "Run again in the same directory, it makes new certificates of the same authority, also for further nodes, and"
+                    + " changes nothing else."
+        },
+        sortOptions = false)
+public final class SecureCommand implements Callable<Integer> {
+    private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
+    private static final Duration CERTIFICATE_LIFE =
+            Duration.ofDays(825); // some clients take none that is valid longer
+    private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
+    private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
+
+    @Parameters(
+            paramLabel = "HOST",
+            arity = "0..*",
+            description = "Names or addresses of the nodes, as clients and other nodes know them. Default: localhost.")
+    private List<String> hosts = new ArrayList<>();
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            defaultValue = "braid-secure",
+            description = "Where to write. Default: ${DEFAULT-VALUE}.")
+    private Path directory;
+
+    @Option(
+            names = "--installed",
+            paramLabel = "DIR",
+            description = "Where a node will find its files, such as /etc/braid. Default: where they are written.")
+    private Path installed;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "A further name or address that every node's certificate is for, such as that of a load balancer."
+                            + " Repeat it for several.")
+    private List<String> names = new ArrayList<>();
+
+    private final Console console;
+
+    public SecureCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException, GeneralSecurityException {
+        if (hosts.isEmpty()) {
+            hosts.add("localhost");
+        }
+        for (String host : Stream.concat(hosts.stream(), names.stream()).toList()) {
+            if (!host.matches("[A-Za-z0-9._:-]+")) {
+                throw CliException.usage("not a host: " + host);
+            }
+        }
+        Files.createDirectories(directory);
+        boolean fresh = !Files.exists(directory.resolve("authority.key"));
+        // Whoever has a certificate of the second may change the metadata, so it signs for nodes alone.
+        CertificateAuthority clients = authority("authority");
+        CertificateAuthority cluster = authority("cluster-authority");
+        if (fresh) {
+            makeAdministrator(clients.identity());
+        }
+        for (int i = 0; i < hosts.size(); i++) {
+            makeNode(i + 1, hosts.get(i), clients, cluster);
+        }
+        explain(fresh);
+        return ExitCode.DONE;
+    }
+
+    private CertificateAuthority authority(String name) throws IOException, GeneralSecurityException {
+        Path key = directory.resolve(name + ".key");
+        Path certificate = directory.resolve(name + ".pem");
+        if (Files.exists(key)) {
+            return CertificateAuthority.of(Identity.read(Files.readString(key), Files.readString(certificate)));
+        }
+        CertificateAuthority made = CertificateAuthority.create(
+                "braid " + name + " " + Integer.toUnsignedString(new SecureRandom().nextInt(), 36),
+                from(),
+                AUTHORITY_LIFE);
+        SecretFile.write(key, made.identity().keyPem());
+        Files.writeString(certificate, made.identity().certificatePem());
+        return made;
+    }
+
+    private void makeAdministrator(Identity authority) throws IOException, GeneralSecurityException {
+        String password = SecretFile.newPassword();
+        String credential = ScramCredentialUtils.credentialToString(
+                new ScramFormatter(MECHANISM).generateCredential(password, MECHANISM.minIterations()));
+        SecretFile.write(
+                directory.resolve("users.properties"),
+                "admin=" + MECHANISM.mechanismName() + "=[" + credential + "]\n");
+        SecretFile.write(
+                directory.resolve("client.properties"),
+                """
+                security.protocol=SASL_SSL
+                sasl.mechanism=%s
+                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="%s";
+                ssl.truststore.type=PEM
+                ssl.truststore.certificates=%s
+                """
+                        .formatted(
+                                MECHANISM.mechanismName(),
+                                password,
+                                authority.certificatePem().strip().replace("\n", " ")));
+    }
+
+    private void makeNode(int id, String host, CertificateAuthority clients, CertificateAuthority cluster)
+            throws IOException, GeneralSecurityException {
+        Path own = Files.createDirectories(directory.resolve(host));
+        // Clients on the same machine may know the node by these names too.
+        List<String> all = Stream.of(List.of(host), names, List.of("localhost", "127.0.0.1", "::1"))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+        Identity forClients = clients.issue(host, all, from(), CERTIFICATE_LIFE);
+        Identity forNodes = cluster.issue(host, all, from(), CERTIFICATE_LIFE);
+        SecretFile.write(own.resolve("clients.pem"), forClients.keyPem() + forClients.certificatePem());
+        SecretFile.write(own.resolve("node.key"), forNodes.keyPem());
+        Files.writeString(own.resolve("node.pem"), forNodes.certificatePem());
+        Files.writeString(
+                own.resolve("cluster-authority.pem"), cluster.identity().certificatePem());
+        Files.copy(
+                directory.resolve("users.properties"),
+                own.resolve("users.properties"),
+                java.nio.file.StandardCopyOption.REPLACE_EXISTING,
+                java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+        Path configuration = own.resolve("node.properties");
+        if (!Files.exists(configuration)) {
+            Files.writeString(
+                    configuration, configuration(id, host, installed == null ? own.toAbsolutePath() : installed));
+        }
+    }
+
+    private String configuration(int id, String host, Path at) {
+        String address = host.contains(":") ? "[" + host + "]" : host;
+        String voters = hosts.size() == 1
+                ? ""
+                : "controller.quorum.voters="
+                        + IntStream.range(0, hosts.size())
+                                .mapToObj(i -> (i + 1) + "@" + bracketed(hosts.get(i)) + ":9093")
+                                .collect(Collectors.joining(","))
+                        + "\n";
+        String webNames = names.stream().filter(name -> !name.contains(":")).collect(Collectors.joining(","));
+        return """
+                node.id=%1$d
+                %4$slisteners=SASL_SSL://%2$s:9092
+                controller.listener=%2$s:9093
+                raft.listener=%2$s:9094
+                inter.broker.listener=%2$s:9095
+                admin.listener=%2$s:9644
+                %5$slistener.security.protocol.map=ADMIN:SSL
+                sasl.enabled.mechanisms=SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
+                sasl.initial.users.file=%3$s/users.properties
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                super.users=User:admin
+                ssl.keystore.type=PEM
+                ssl.keystore.location=%3$s/clients.pem
+                cluster.tls.key.file=%3$s/node.key
+                cluster.tls.certificate.file=%3$s/node.pem
+                cluster.tls.authority.file=%3$s/cluster-authority.pem
+                raft.tls.key.file=%3$s/node.key
+                raft.tls.certificate.file=%3$s/node.pem
+                raft.tls.authority.file=%3$s/cluster-authority.pem
+                """
+                .formatted(id, address, at, voters, webNames.isEmpty() ? "" : "http.host.names=" + webNames + "\n");
+    }
+
+    private static String bracketed(String host) {
+        return host.contains(":") ? "[" + host + "]" : host;
+    }
+
+    private void explain(boolean fresh) {
+        if (!fresh) {
+            console.line("New certificates in " + directory + "; running nodes take them once they are in place.");
+            return;
+        }
+        console.line("Start" + (hosts.size() == 1 ? ":" : " (each on its host, with its files):"));
+        for (String host : hosts) {
+            console.line("    braid start --config " + directory.resolve(host).resolve("node.properties"));
+        }
+        String client = directory.resolve("client.properties").toString();
+        console.line("Use, as the administrator; Kafka's tools take the same file:");
+        console.line(
+                "    braid topics list --bootstrap " + bracketed(hosts.get(0)) + ":9092 --command-config " + client);
+        console.line("The console, for admin with the password that is in " + client + ":");
+        console.line("    https://" + bracketed(hosts.get(0)) + ":9644");
+        console.line("With kcat and others of librdkafka:");
+        console.line("    kcat -L -b " + bracketed(hosts.get(0))
+                + ":9092 -X security.protocol=SASL_SSL -X sasl.mechanism=PLAIN"
+                + " -X ssl.ca.location=" + directory.resolve("authority.pem")
+                + " -X sasl.username=admin -X sasl.password=...");
+        console.line(
+                "Keep authority.key and cluster-authority.key away from the nodes: whoever has them is trusted by all.");
+    }
+
+    private static Instant from() {
+        return Instant.now().minus(CLOCKS_DIFFER);
+    }
+}

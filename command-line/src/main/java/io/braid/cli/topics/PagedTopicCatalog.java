@@ -1,0 +1,302 @@
+package io.braid.cli.topics;
+
+import io.braid.broker.config.RuleName;
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.PageClient;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Progress;
+import io.braid.client.TopicPages;
+import io.braid.protocol.ViewTag;
+import io.braid.protocol.page.DeletePrefixRequest;
+import io.braid.protocol.page.DeletePrefixResponse;
+import io.braid.protocol.page.PageApis;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Asks for a page at a time, and keeps no more than that. */
+final class PagedTopicCatalog implements TopicCatalog {
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final int PAGE_PARTITIONS = 2000;
+    /** A request to delete ends after so long, so that it is seen how far it is. */
+    private static final int DELETION_MS = 1000;
+    /** Names in one request: each page names them again. */
+    private static final int NAMES_AT_ONCE = 500;
+    /** Comes before all characters that names have, and is none of them: a name with it behind is the next one's lower bound. */
+    private static final String BEHIND = "!";
+
+    private static final int DESCRIBE_CONFIGS_VERSIONS = 4;
+    /** {@link org.apache.kafka.clients.admin.ConfigEntry.ConfigSource#DYNAMIC_TOPIC_CONFIG}, as requests number it. */
+    private static final byte DYNAMIC_TOPIC_CONFIG = 1;
+    /** The source of what is set for all brokers, and by rules. */
+    private static final byte DYNAMIC_DEFAULT_BROKER_CONFIG = 3;
+
+    private final PageClient pages;
+
+    PagedTopicCatalog(ClientOptions options) {
+        pages = new PageClient(options, PATIENCE);
+    }
+
+    boolean offered() {
+        return pages.ask("its versions", link -> CompletableFuture.completedFuture(TopicPages.offered(link)));
+    }
+
+    boolean deletes() {
+        return pages.offered(PageApis.DELETE_TOPICS);
+    }
+
+    private DescribeTopicPartitionsResponseData page(Collection<String> names, String topic, int partition) {
+        return pages.ask(
+                "of topics", link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, PATIENCE));
+    }
+
+    @Override
+    public void list(String prefix, Consumer<Listing> each) {
+        String from = prefix;
+        boolean more = true;
+        while (more) {
+            DescribeTopicPartitionsResponseData page = page(List.of(), from, 0);
+            for (DescribeTopicPartitionsResponseTopic topic : page.topics()) {
+                if (!topic.name().startsWith(prefix)) {
+                    return;
+                }
+                each.accept(listing(topic));
+                from = topic.name() + BEHIND;
+            }
+            more = page.nextCursor() != null && !page.topics().isEmpty();
+        }
+    }
+
+    private static Listing listing(DescribeTopicPartitionsResponseTopic topic) {
+        return new Listing(topic.name(), topic.topicId(), topic.isInternal(), ViewTag.of(topic));
+    }
+
+    @Override
+    public void describe(Collection<String> names, String prefix, boolean allSettings, Visitor visitor) {
+        if (names.isEmpty()) {
+            new Walk(List.of(), prefix, allSettings, visitor).go();
+            return;
+        }
+        List<String> sorted = List.copyOf(new TreeSet<>(names));
+        for (int from = 0; from < sorted.size(); from += NAMES_AT_ONCE) {
+            List<String> some = sorted.subList(from, Math.min(sorted.size(), from + NAMES_AT_ONCE));
+            new Walk(some, "", allSettings, visitor).go();
+        }
+    }
+
+    /** Some topics, or all with a prefix, from the first to the last. */
+    private final class Walk {
+        private final List<String> names;
+        private final String prefix;
+        private final boolean allSettings;
+        private final Visitor visitor;
+
+        Walk(List<String> names, String prefix, boolean allSettings, Visitor visitor) {
+            this.names = names;
+            this.prefix = prefix;
+            this.allSettings = allSettings;
+            this.visitor = visitor;
+        }
+
+        void go() {
+            String topic = prefix;
+            int partition = 0;
+            do {
+                String first = topic;
+                List<String> left = names.stream()
+                        .filter(name -> name.compareTo(first) >= 0)
+                        .toList();
+                DescribeTopicPartitionsResponseData page = page(left, topic, partition);
+                boolean more = page.nextCursor() != null;
+                String next = more ? page.nextCursor().topicName() : "";
+                tell(
+                        page,
+                        partition > 0 ? topic : "",
+                        next,
+                        more ? page.nextCursor().partitionIndex() : 0);
+                topic = next;
+                partition = more ? page.nextCursor().partitionIndex() : 0;
+            } while (!topic.isEmpty() && topic.startsWith(prefix));
+        }
+
+        /**
+         * Tells what a page holds.
+         *
+         * @param begun the topic of which a part was told before
+         * @param next the topic with which the next page begins, at {@code nextPartition}
+         */
+        private void tell(DescribeTopicPartitionsResponseData page, String begun, String next, int nextPartition) {
+            List<String> news = new ArrayList<>();
+            List<DescribeTopicPartitionsResponseTopic> wanted = page.topics().stream()
+                    .filter(topic -> topic.name().startsWith(prefix))
+                    .toList();
+            for (DescribeTopicPartitionsResponseTopic topic : wanted) {
+                if (topic.errorCode() == Errors.NONE.code() && !topic.name().equals(begun)) {
+                    news.add(topic.name());
+                }
+            }
+            Map<String, Map<String, String>> settings = news.isEmpty() ? Map.of() : settings(news, allSettings);
+            for (DescribeTopicPartitionsResponseTopic topic : wanted) {
+                boolean unfinished = topic.name().equals(next) && nextPartition > 0;
+                if (topic.errorCode() != Errors.NONE.code()) {
+                    visitor.onFailure(
+                            topic.name(), Errors.forCode(topic.errorCode()).exception());
+                    continue;
+                }
+                if (!topic.name().equals(begun)) {
+                    visitor.onTopic(summary(topic, unfinished, settings.getOrDefault(topic.name(), Map.of())));
+                }
+                for (DescribeTopicPartitionsResponsePartition one : topic.partitions()) {
+                    visitor.onPartition(
+                            new Partition(one.partitionIndex(), one.leaderId(), one.replicaNodes(), one.isrNodes()));
+                }
+                if (!unfinished) {
+                    visitor.onEnd();
+                }
+            }
+        }
+    }
+
+    @Override
+    public int partitionCount(String topic) {
+        return pages.countPartitions(topic)
+                .orElseThrow(() -> CliException.failed("topic " + topic + " does not exist"));
+    }
+
+    private Summary summary(
+            DescribeTopicPartitionsResponseTopic topic, boolean unfinished, Map<String, String> settings) {
+        int partitions =
+                unfinished ? partitionCount(topic.name()) : topic.partitions().size();
+        int replicas = topic.partitions().isEmpty()
+                ? 0
+                : topic.partitions().get(0).replicaNodes().size();
+        return new Summary(listing(topic), partitions, replicas, settings);
+    }
+
+    /** By topic; what a rule says has the rule's name before its own. */
+    private Map<String, Map<String, String>> settings(List<String> topics, boolean all) {
+        Map<String, Map<String, String>> settings = new HashMap<>();
+        Map<String, List<String>> perhapsRuled = new TreeMap<>();
+        for (DescribeConfigsResult result : describeConfigs(topics, Map.of())) {
+            Map<String, String> ofTopic = new TreeMap<>();
+            for (DescribeConfigsResourceResult one : result.configs()) {
+                if (all || one.configSource() == DYNAMIC_TOPIC_CONFIG) {
+                    ofTopic.put(one.name(), String.valueOf(one.value()));
+                }
+                if (one.configSource() == DYNAMIC_DEFAULT_BROKER_CONFIG) {
+                    perhapsRuled
+                            .computeIfAbsent(result.resourceName(), name -> new ArrayList<>())
+                            .add(one.name());
+                }
+            }
+            settings.put(result.resourceName(), ofTopic);
+        }
+        if (!perhapsRuled.isEmpty()) {
+            for (DescribeConfigsResult result : describeConfigs(perhapsRuled.keySet(), perhapsRuled)) {
+                result.configs().forEach(one -> nameRule(settings.get(result.resourceName()), one));
+            }
+        }
+        return settings;
+    }
+
+    private static void nameRule(Map<String, String> ofTopic, DescribeConfigsResourceResult one) {
+        String place = one.synonyms().isEmpty() ? "" : one.synonyms().get(0).name();
+        if (RuleName.isOfRule(place)) {
+            ofTopic.remove(one.name());
+            ofTopic.put(place, String.valueOf(one.value()));
+        }
+    }
+
+    /** @param keys by topic, with all places where they are set; empty for all keys, without these */
+    private List<DescribeConfigsResult> describeConfigs(Collection<String> topics, Map<String, List<String>> keys) {
+        DescribeConfigsRequestData request = new DescribeConfigsRequestData().setIncludeSynonyms(!keys.isEmpty());
+        topics.forEach(name -> request.resources()
+                .add(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(name)
+                        .setConfigurationKeys(keys.get(name))));
+        DescribeConfigsResponseData answer = pages.ask("of settings", link -> link.send(
+                        ApiKeys.DESCRIBE_CONFIGS.id,
+                        link.versions().version(ApiKeys.DESCRIBE_CONFIGS, DESCRIBE_CONFIGS_VERSIONS),
+                        request,
+                        PATIENCE)
+                .thenApply(DescribeConfigsResponseData.class::cast));
+        for (DescribeConfigsResult result : answer.results()) {
+            Errors error = Errors.forCode(result.errorCode());
+            if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) { // deleted a moment ago
+                error.maybeThrow();
+            }
+        }
+        return answer.results();
+    }
+
+    @Override
+    public long count(String prefix, Progress progress) {
+        long[] count = {0};
+        new TopicUsage(pages, prefix, "", false).forEach(sum -> count[0] += sum.topics(), progress);
+        return count[0];
+    }
+
+    @Override
+    public long delete(String prefix, Progress progress, BiConsumer<String, Throwable> failed) {
+        long deleted = 0;
+        long refused = 0;
+        String after = "";
+        boolean done = false;
+        while (!done) {
+            DeletePrefixResponse page = pages.page(
+                    PageApis.DELETE_TOPICS,
+                    new DeletePrefixRequest(prefix, after, DELETION_MS),
+                    DeletePrefixResponse.class);
+            if (page.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
+                rest();
+                continue;
+            }
+            deleted += page.deleted();
+            refused += page.refused();
+            progress.add(page.deleted());
+            after = page.next();
+            done = after.isEmpty();
+        }
+        if (refused > 0) {
+            failed.accept(prefix, new TopicAuthorizationException(refused + " topics may not be deleted"));
+        }
+        return deleted;
+    }
+
+    /** The quota on changes of topics is used up for now. */
+    private static void rest() {
+        try {
+            TimeUnit.SECONDS.sleep(1);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        pages.close();
+    }
+}

@@ -1,0 +1,101 @@
+package io.braid.cli.topics;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.TopicsClient;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Progress;
+import io.braid.protocol.json.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Deletes all topics whose names begin with a prefix, but internal ones: says how many there are, and asks. Used once, by one thread. */
+final class PrefixDeletion {
+    /** The descriptor of standard input. */
+    private static final int INPUT = 0;
+
+    private final Console console;
+    private final ClientOptions options;
+    private final String prefix;
+    private boolean failed;
+
+    /**
+     * @param prefix of names, not empty
+     * @throws CliException when it is empty: that would be all topics
+     */
+    PrefixDeletion(Console console, ClientOptions options, String prefix) {
+        if (prefix.isEmpty()) {
+            throw CliException.usage("--prefix must not be empty: that would delete all topics");
+        }
+        this.console = console;
+        this.options = options;
+        this.prefix = prefix;
+    }
+
+    /** Returns the exit code. */
+    int run(boolean withoutAsking) {
+        try (TopicCatalog topics = TopicCatalog.openToDelete(options)) {
+            if (!withoutAsking && !agreed(count(topics))) {
+                console.error("nothing was deleted");
+                return ExitCode.FAILED;
+            }
+            long deleted;
+            try (Progress progress = Progress.ofWork(console, "topics deleted")) {
+                deleted = topics.delete(prefix, progress, this::onFailure);
+            }
+            console.line(
+                    options.json()
+                            ? Json.of(new TreeMap<>(Map.of("prefix", prefix, "deleted", deleted)))
+                            : "deleted " + topics(deleted));
+            return failed ? ExitCode.FAILED : ExitCode.DONE;
+        }
+    }
+
+    private void onFailure(String what, Throwable reason) {
+        failed = true;
+        console.error(TopicsClient.failure(what, reason));
+    }
+
+    private long count(TopicCatalog topics) {
+        try (Progress progress = Progress.ofWork(console, "topics found")) {
+            return topics.count(prefix, progress);
+        }
+    }
+
+    private static String topics(long count) {
+        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "topic" : "topics");
+    }
+
+    /**
+     * Asks the user.
+     *
+     * @throws CliException when nobody is there who could answer
+     */
+    private boolean agreed(long count) {
+        if (count == 0) {
+            return true;
+        }
+        String found = topics(count) + " begin" + (count == 1 ? "s" : "") + " with " + prefix;
+        if (!Progress.isTerminal(INPUT)) {
+            throw CliException.usage(found + ": --yes deletes them with all their records");
+        }
+        console.err().print(found + ". Delete with all records? Type yes: ");
+        console.err().flush();
+        try {
+            StringBuilder answer = new StringBuilder();
+            for (int next = console.in().read();
+                    next >= 0 && next != '\n';
+                    next = console.in().read()) {
+                answer.append(new String(new byte[] {(byte) next}, StandardCharsets.ISO_8859_1));
+            }
+            return answer.toString().trim().equalsIgnoreCase("yes");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.braid.cli.topics;
+
+import io.braid.cli.console.Console;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The group of commands on topics. */
+@Command(
+        name = "topics",
+        description = "Creates, lists, describes, alters and deletes topics.",
+        synopsisSubcommandLabel = "COMMAND")
+public final class TopicsCommand {
+    private TopicsCommand() {}
+
+    public static CommandLine line(Console console) {
+        return new CommandLine(new TopicsCommand())
+                .addSubcommand(new TopicsCreateCommand(console))
+                .addSubcommand(new TopicsListCommand(console))
+                .addSubcommand(new TopicsDescribeCommand(console))
+                .addSubcommand(new TopicsUsageCommand(console))
+                .addSubcommand(new TopicsDeleteCommand(console))
+                .addSubcommand(new TopicsAlterCommand(console));
+    }
+}

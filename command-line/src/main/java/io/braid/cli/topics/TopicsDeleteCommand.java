@@ -1,0 +1,89 @@
+package io.braid.cli.topics;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.TopicsClient;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.Failure;
+import io.braid.protocol.json.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Deletes topics. */
+@Command(name = "delete", description = "Deletes topics with all their records.", sortOptions = false)
+final class TopicsDeleteCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Their names.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description =
+                    "In place of names: all topics whose names begin so, but no internal ones. Says how many there are, and asks.")
+    private String prefix;
+
+    @Option(names = "--yes", description = "Deletes what begins with --prefix without asking.")
+    private boolean yes;
+
+    @Option(names = "--if-exists", description = "A topic that does not exist is no failure.")
+    private boolean ifExists;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    TopicsDeleteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (names.isEmpty() == (prefix == null)) {
+            throw CliException.usage("name topics, or a --prefix of their names");
+        }
+        if (prefix != null) {
+            return new PrefixDeletion(console, options, prefix).run(yes);
+        }
+        Set<String> topics = new LinkedHashSet<>(names);
+        try (TopicsClient client = TopicsClient.connect(console, options)) {
+            Map<String, KafkaFuture<Void>> deleted =
+                    client.admin().deleteTopics(topics).topicNameValues();
+            for (String topic : topics) {
+                report(client, topic, deleted.get(topic));
+            }
+            return client.exitCode();
+        }
+    }
+
+    private void report(TopicsClient client, String topic, KafkaFuture<Void> outcome) throws InterruptedException {
+        try {
+            outcome.get();
+            print(topic, "deleted");
+        } catch (ExecutionException e) {
+            if (ifExists && Failure.root(e) instanceof UnknownTopicOrPartitionException) {
+                print(topic, "missing");
+            } else {
+                client.onFailure(topic, e);
+            }
+        }
+    }
+
+    private void print(String topic, String outcome) {
+        Map<String, Object> line = Map.of("topic", topic, "outcome", outcome);
+        console.line(options.json() ? Json.of(new TreeMap<>(line)) : outcome + " " + topic);
+    }
+}

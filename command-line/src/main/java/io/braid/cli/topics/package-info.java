@@ -1,0 +1,5 @@
+/**
+ * {@code braid topics}: creates, lists, describes, alters and deletes topics, and reports their usage. Start with
+ * {@link io.braid.cli.topics.TopicsCommand}.
+ */
+package io.braid.cli.topics;

@@ -1,0 +1,55 @@
+package io.braid.cli.transactions;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Failure;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FenceProducersResult;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Aborts transactions. */
+@Command(
+        name = "abort",
+        description =
+                "Aborts the open transactions of transactional ids. Their producers are fenced: they get an error, and"
+                        + " have to begin anew.",
+        sortOptions = false)
+final class TransactionsAbortCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "Transactional ids.")
+    private List<String> ids = List.of();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    TransactionsAbortCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        int exitCode = ExitCode.DONE;
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            FenceProducersResult fenced = admin.fenceProducers(ids);
+            for (String id : ids) {
+                try {
+                    fenced.fencedProducers().get(id).get();
+                    console.line("aborted " + id);
+                } catch (ExecutionException e) {
+                    console.error("transactional id " + id + ": " + Failure.oneLine(e));
+                    exitCode = ExitCode.FAILED;
+                }
+            }
+        }
+        return exitCode;
+    }
+}

@@ -1,0 +1,126 @@
+package io.braid.cli.transactions;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.MergedPages;
+import io.braid.cli.connection.PageClient;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.protocol.json.Json;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Lists transactional ids. */
+@Command(
+        name = "list",
+        description = "Prints the transactional ids with their producer and the state of their latest transaction.",
+        sortOptions = false)
+final class TransactionsListCommand implements Callable<Integer> {
+
+    @Option(
+            names = "--state",
+            paramLabel = "STATE",
+            split = ",",
+            description = "Only those, such as Ongoing or PrepareCommit.")
+    private Set<String> states = new LinkedHashSet<>();
+
+    @Option(
+            names = "--open-for",
+            paramLabel = "SECONDS",
+            description = "Only those whose latest transaction began so long ago.")
+    private long openForS = -1;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    TransactionsListCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        Set<TransactionState> wanted = states();
+        if (PageClient.list(options, PageApis.TRANSACTIONS, pages -> print(pages, wanted))) {
+            return ExitCode.DONE;
+        }
+        ListTransactionsOptions filter = new ListTransactionsOptions().filterStates(wanted);
+        if (openForS >= 0) {
+            filter.filterOnDuration(openForS * 1000);
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            List<TransactionListing> found = admin.listTransactions(filter).all().get().stream()
+                    .sorted(Comparator.comparing(TransactionListing::transactionalId))
+                    .toList();
+            found.forEach(this::print);
+            return ExitCode.DONE;
+        }
+    }
+
+    private void print(PageClient pages, Set<TransactionState> wanted) {
+        ListTransactionsRequestData question = new ListTransactionsRequestData()
+                .setStateFilters(wanted.stream().map(TransactionState::toString).toList())
+                .setDurationFilter(openForS < 0 ? -1 : openForS * 1000);
+        List<Function<String, MergedPages.Page<TransactionListing>>> brokers = new ArrayList<>();
+        for (int broker : pages.brokers()) {
+            brokers.add(after -> {
+                ListPageResponse page = pages.page(broker, PageApis.TRANSACTIONS, after, question);
+                return new MergedPages.Page<>(
+                        ((ListTransactionsResponseData) page.answer())
+                                .transactionStates().stream()
+                                        .map(one -> new TransactionListing(
+                                                one.transactionalId(),
+                                                one.producerId(),
+                                                TransactionState.parse(one.transactionState())))
+                                        .toList(),
+                        page.next());
+            });
+        }
+        MergedPages.forEach(brokers, Comparator.comparing(TransactionListing::transactionalId), this::print);
+    }
+
+    private Set<TransactionState> states() {
+        return states.stream()
+                .map(name -> {
+                    TransactionState state = TransactionState.parse(name);
+                    if (state == TransactionState.UNKNOWN) {
+                        throw CliException.usage("--state " + name + " is no state of a transaction");
+                    }
+                    return state;
+                })
+                .collect(Collectors.toSet());
+    }
+
+    private void print(TransactionListing one) {
+        if (!options.json()) {
+            console.line(one.transactionalId() + " state=" + one.state() + " producer=" + one.producerId());
+            return;
+        }
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("transactionalId", one.transactionalId());
+        line.put("state", one.state().toString());
+        line.put("producer", one.producerId());
+        console.line(Json.of(line));
+    }
+}

@@ -1,0 +1,56 @@
+package io.braid.cli.users;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Takes a user's passwords away. */
+@Command(
+        name = "delete",
+        description = "Deletes a user's passwords, so that nobody logs in with them again. ACLs and quotas stay.",
+        sortOptions = false)
+final class UsersDeleteCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "NAME", description = "The user.")
+    private String user;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    UsersDeleteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            UserScramCredentialsDescription known =
+                    admin.describeUserScramCredentials().all().get().get(user);
+            if (known == null) {
+                throw CliException.failed("there is no user " + user);
+            }
+            for (ScramCredentialInfo info : known.credentialInfos()) {
+                // One a request: Kafka's brokers, and older ones of Braid, refuse two for a user.
+                admin.alterUserScramCredentials(List.of(new UserScramCredentialDeletion(user, info.mechanism())))
+                        .all()
+                        .get();
+            }
+            console.line("deleted " + user);
+            return ExitCode.DONE;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.braid.cli.users;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.secure.SecretFile;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sets a user's password. */
+@Command(
+        name = "set",
+        description = {
+            "Sets a user's password, and makes the user if there is none: the first line of standard input, or what is typed"
+                    + " on a terminal.",
+            "It holds for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN."
+        },
+        sortOptions = false)
+final class UsersSetCommand implements Callable<Integer> {
+    private static final int ITERATIONS = 4096;
+    private static final List<ScramMechanism> MECHANISMS =
+            List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
+
+    @Parameters(paramLabel = "NAME", description = "The user.")
+    private String user;
+
+    @Option(
+            names = "--generate",
+            paramLabel = "FILE",
+            description =
+                    "Makes up a password, and writes a new file with it for --command-config and Kafka's tools, by"
+                            + " which one connects as this command did, but as this user.")
+    private Path file;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    UsersSetCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException, IOException {
+        if (!StandardCharsets.US_ASCII.newEncoder().canEncode(user)) {
+            throw CliException.usage("by SCRAM only users with names in ASCII log in, not " + user);
+        }
+        Optional<String> properties = Optional.empty();
+        String password;
+        if (file == null) {
+            password = password();
+        } else {
+            if (Files.exists(file)) {
+                throw CliException.usage("--generate " + file + ": there is such a file already");
+            }
+            password = SecretFile.newPassword();
+            properties = Optional.of(ClientFile.forUser(user, password, options.given()));
+        }
+        try (Admin admin = Admin.create(options.connected(Map.of()))) {
+            if (properties.isPresent()) {
+                SecretFile.write(file, properties.get());
+            }
+            try {
+                set(admin, password);
+            } catch (ExecutionException | RuntimeException e) {
+                if (properties.isPresent()) {
+                    Files.deleteIfExists(file);
+                }
+                throw e;
+            }
+            console.line("set the password of " + user + (file == null ? "" : "; " + file + " has it"));
+            return ExitCode.DONE;
+        }
+    }
+
+    private String password() throws IOException {
+        Optional<java.io.Console> terminal = Console.terminal();
+        if (terminal.isPresent()) {
+            char[] typed = terminal.get().readPassword("Password of %s: ", user);
+            if (!Arrays.equals(typed, terminal.get().readPassword("Once more: "))) {
+                throw CliException.usage("these are two passwords");
+            }
+            return given(typed == null ? "" : new String(typed));
+        }
+        String line = new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8)).readLine();
+        return given(line == null ? "" : line);
+    }
+
+    private static String given(String password) {
+        if (password.isEmpty()) {
+            throw CliException.usage("the password is empty");
+        }
+        return password;
+    }
+
+    private void set(Admin admin, String password) throws InterruptedException, ExecutionException {
+        for (ScramMechanism mechanism : MECHANISMS) {
+            // One a request: Kafka's brokers, and older ones of Braid, refuse two for a user.
+            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                            user, new ScramCredentialInfo(mechanism, ITERATIONS), password)))
+                    .all()
+                    .get();
+        }
+    }
+}

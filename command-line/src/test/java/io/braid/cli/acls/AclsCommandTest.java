@@ -1,0 +1,69 @@
+package io.braid.cli.acls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestNode;
+import io.braid.cli.CommandLineRun;
+import io.braid.cli.console.ExitCode;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** ACLs from the command line, on a node where everybody may do what no ACL is about. */
+@Timeout(180)
+class AclsCommandTest {
+    private static final String[] ACCESS = {
+        "authorizer.class.name",
+        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "allow.everyone.if.no.acl.found",
+        "true"
+    };
+
+    @TempDir
+    Path data;
+
+    private static CommandLineRun run(TestNode node, String... arguments) {
+        String[] all = Arrays.copyOf(arguments, arguments.length + 2);
+        all[arguments.length] = "--bootstrap";
+        all[arguments.length + 1] = node.bootstrap();
+        return CommandLineRun.of(all);
+    }
+
+    @Test
+    void aTenantsPrefixIsClosedToOthersUntilTheAclsAreDeleted() throws Exception {
+        try (TestNode node = TestNode.start(data, ACCESS)) {
+            assertThat(run(node, "topics", "create", "shop.orders").code()).isZero();
+            assertThat(run(node, "topics", "create", "open").code()).isZero();
+            assertThat(run(node, "acls", "create", "shop", "--allow", "all", "--prefix", "shop.")
+                            .out())
+                    .isEqualTo(
+                            """
+                            User:shop allow all topic shop.*
+                            User:shop allow all group shop.*
+                            User:shop allow all transactional-id shop.*
+                            """);
+
+            assertThat(run(node, "topics", "list").out()).isEqualTo("open\n");
+            assertThat(run(node, "topics", "describe", "shop.orders").code()).isEqualTo(ExitCode.FAILED);
+        }
+        try (TestNode node = TestNode.start(data, ACCESS)) {
+            assertThat(run(node, "acls", "list", "shop", "--topic", "shop.*", "--json")
+                            .out())
+                    .isEqualTo("{\"principal\":\"User:shop\",\"permission\":\"allow\",\"operation\":\"all\","
+                            + "\"resource\":\"topic\",\"name\":\"shop.\",\"pattern\":\"prefixed\",\"host\":\"*\"}\n");
+            String all = run(node, "acls", "list").out();
+            assertThat(all.lines()).hasSize(3);
+            assertThat(run(node, "acls", "list", "--property", "request.timeout.ms=60000")
+                            .out())
+                    .as("in one answer, by Kafka's client")
+                    .isEqualTo(all);
+            assertThat(run(node, "acls", "delete").code()).isEqualTo(ExitCode.USAGE);
+            assertThat(run(node, "acls", "delete", "shop").out().lines()).hasSize(3);
+            assertThat(run(node, "acls", "list").out()).isEmpty();
+            assertThat(List.of(run(node, "topics", "list").out().split("\n"))).containsExactly("open", "shop.orders");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.braid.cli.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestNode;
+import io.braid.cli.CommandLineRun;
+import io.braid.cli.console.ExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class CommandConfigTest {
+
+    private static CommandLineRun run(Path file, String command) {
+        return CommandLineRun.withInput(
+                "record\n",
+                Stream.concat(Arrays.stream(command.split(" ")), Stream.of("--command-config", file.toString()))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void everyKindOfCommandUsesTheBrokersOfTheFile(@TempDir Path directory) throws Exception {
+        try (TestNode node = TestNode.start(directory.resolve("data"))) {
+            Path file = Files.writeString(directory.resolve("client"), "bootstrap.servers=" + node.bootstrap() + "\n");
+
+            assertThat(run(file, "topics create t").out()).isEqualTo("created t\n");
+            assertThat(CommandLineRun.of("topics", "list", "--bootstrap", node.bootstrap())
+                            .out())
+                    .startsWith("t");
+            assertThat(run(file, "produce t").err()).isEmpty();
+            assertThat(run(file, "consume t --from-beginning --exit-at-end"))
+                    .isEqualTo(new CommandLineRun(0, "record\n", ""));
+            assertThat(run(file, "quorum status").code()).isEqualTo(ExitCode.USAGE);
+
+            Files.writeString(file, Files.readString(file) + "client.id=ops\n");
+            CommandLineRun operator = run(file, "brokers list");
+            assertThat(operator.code()).isZero();
+            assertThat(operator.err())
+                    .isEqualTo("braid: client.id in --command-config has no effect on this command\n");
+            assertThat(run(file, "topics delete t").out()).isEqualTo("deleted t\n");
+        }
+    }
+}

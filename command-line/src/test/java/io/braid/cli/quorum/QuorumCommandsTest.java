@@ -1,0 +1,68 @@
+package io.braid.cli.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.ThreeNodes;
+import io.braid.cli.CommandLineRun;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code braid quorum} with three running nodes. */
+@Timeout(180)
+@Tag("long")
+class QuorumCommandsTest {
+    @Test
+    void controllersAreShownAndRemoved(@TempDir Path directory) throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes(directory).startAll();
+                Admin admin = nodes.admin()) {
+            CommandLineRun status = CommandLineRun.of("quorum", "status", "--controller", nodes.controller(1));
+            assertThat(status.code()).isZero();
+            assertThat(status.out())
+                    .contains("leader=")
+                    .contains("  voter id=1 ")
+                    .contains("  voter id=3 ");
+            int follower = quorum(admin).leaderId() % 3 + 1;
+            CommandLineRun running = CommandLineRun.of(
+                    "quorum", "replace", Integer.toString(follower), "--controller", nodes.controller(follower));
+            assertThat(running.code()).isEqualTo(1);
+            assertThat(running.err()).contains("controller " + follower + " is running");
+            CommandLineRun removed = CommandLineRun.of(
+                    "quorum",
+                    "remove",
+                    Integer.toString(follower),
+                    "--json",
+                    "--controller",
+                    nodes.controller(follower));
+            assertThat(removed.out().trim()).startsWith("{\"controller\":" + follower + ",\"outcome\":\"removed\"");
+            ThreeNodes.await("it still votes", () -> quorum(admin).voters().size() == 2);
+            admin.createTopics(List.of(new NewTopic("after", 1, (short) 3)))
+                    .all()
+                    .get();
+            ThreeNodes.await("a broker stands still", () -> quorum(admin).observers().stream()
+                    .allMatch(o -> o.logEndOffset() > describedVersion(nodes)));
+        }
+    }
+
+    /** What the leader has, as the command line says. */
+    private static long describedVersion(ThreeNodes nodes) {
+        String out = CommandLineRun.of("quorum", "status", "--controller", nodes.controller(1))
+                .out();
+        return Long.parseLong(out.replaceAll("(?s).*metadata-version=(\\d+).*", "$1"));
+    }
+
+    private static QuorumInfo quorum(Admin admin) {
+        try {
+            return admin.describeMetadataQuorum().quorumInfo().get();
+        } catch (ExecutionException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
