@@ -84,6 +84,16 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-log-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-controller-quorum</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-rpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-shard</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-security</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-security</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-coordinator</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-coordinator</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-command-line</artifactId><version>${project.version}</version></dependency>

@@ -3,18 +3,18 @@
 # Continues after findings that leave the node alive, lists the distinct ones at the end, and fails if there are any.
 #   RATE=50          sends at most this many cases per second
 #   FIRST_CASE=1200  starts at this case, to repeat a finding quickly
-#   BRAID_BUILD=off  uses the compiled test classes and broker/target/test.classpath instead of running Maven
+#   BRAID_BUILD=off  uses the compiled test classes and broker/node/target/test.classpath instead of running Maven
 #   BRAID_JVM_OPTS   adds options to the fuzzer's JVM
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 minutes=${1:-5}
 seed=${2:-$(date +%s)}
-libraries=$root/broker/target/test.classpath
+libraries=$root/broker/node/target/test.classpath
 
 if [ "${BRAID_BUILD:-}" != off ]; then
-  (cd "$root" && mvn -B -q -Dquick -DskipTests -pl broker -am package dependency:build-classpath -Dmdep.outputFile=target/test.classpath)
+  (cd "$root" && mvn -B -q -Dquick -DskipTests -pl broker/node -am package dependency:build-classpath -Dmdep.outputFile=target/test.classpath)
 fi
-if [ ! -f "$libraries" ] || [ ! -d "$root/broker/target/test-classes/io/braid/broker/fuzz" ]; then
+if [ ! -f "$libraries" ] || [ ! -d "$root/broker/node/target/test-classes/io/braid/broker/fuzz" ]; then
   echo "fuzz: the fuzzer is not built; run this script without BRAID_BUILD=off" >&2
   exit 2
 fi
@@ -25,8 +25,9 @@ trap 'rm -rf "$work"' EXIT
 # The run uses a copy of the classes, so a build in this checkout does not disturb it.
 mkdir "$work/run"
 classpath=
-for classes in broker/target/test-classes {broker,controller-quorum,log-storage,protocol}/target/classes; do
-  cp -R "$root/$classes" "$work/${classes//\//-}"
+cd "$root"
+for classes in broker/{node,security}/target/test-classes {broker/*,controller-quorum,log-storage,protocol}/target/classes; do
+  cp -R "$classes" "$work/${classes//\//-}"
   classpath+=$work/${classes//\//-}:
 done
 classpath+=$(tr ':' '\n' < "$libraries" | grep -v '/braid-[^/]*\.jar$' | paste -sd: -)

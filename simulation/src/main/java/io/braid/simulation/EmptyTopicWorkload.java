@@ -1,6 +1,6 @@
 package io.braid.simulation;
 
-import io.braid.broker.shard.Decider;
+import io.braid.broker.peer.Decider;
 import io.braid.broker.shard.SimulatedDeletions;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;

@@ -8,6 +8,8 @@ import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupEvents;
 import io.braid.broker.group.GroupService;
+import io.braid.broker.group.consumer.ConsumerGroupConfig;
+import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ProducerIds;
 import io.braid.broker.transaction.OpenPartition;
@@ -54,18 +56,20 @@ final class SimTransactions {
         this.cluster = cluster;
         this.broker = broker;
 
-        this.groups = new GroupService(new GroupService.Node(
-                broker.id(),
-                CONFIG,
-                PoolPolicy.DEFAULT,
-                metadata,
-                topic -> new SimCoordinatorLog(cluster, broker, topic),
-                joins(),
-                timer,
-                broker.clock::wallMs,
-                Runnable::run,
-                memory,
-                new GroupFailures()));
+        this.groups = new GroupService(
+                new GroupService.Node(
+                        broker.id(),
+                        CONFIG,
+                        PoolPolicy.DEFAULT,
+                        metadata,
+                        topic -> new SimCoordinatorLog(cluster, broker, topic),
+                        joins(),
+                        timer,
+                        broker.clock::wallMs,
+                        Runnable::run,
+                        memory,
+                        new GroupFailures()),
+                new ServerAssignedProtocol(ConsumerGroupConfig.of(CONFIG, broker.id())));
         this.service = new TransactionService(new TransactionService.Node(
                 broker.id(),
                 CONFIG,

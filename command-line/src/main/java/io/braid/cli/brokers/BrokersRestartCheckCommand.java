@@ -1,6 +1,6 @@
 package io.braid.cli.brokers;
 
-import io.braid.broker.operate.RestartCheck;
+import io.braid.broker.operator.RestartCheck;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;

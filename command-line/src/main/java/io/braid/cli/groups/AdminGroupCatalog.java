@@ -1,6 +1,6 @@
 package io.braid.cli.groups;
 
-import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
+import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.cli.connection.Answers;
 import io.braid.cli.console.ExitCode;
 import io.braid.protocol.page.GroupMember;

@@ -1,6 +1,6 @@
 package io.braid.cli.groups;
 
-import io.braid.broker.replication.message.HighWatermarksRequest.Partition;
+import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;

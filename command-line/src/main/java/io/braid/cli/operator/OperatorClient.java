@@ -1,16 +1,16 @@
 package io.braid.cli.operator;
 
 import io.braid.broker.config.HostPort;
-import io.braid.broker.operate.DescribeShardsRequest;
-import io.braid.broker.operate.DescribeShardsResponse;
-import io.braid.broker.operate.OperatorApis;
-import io.braid.broker.operate.OperatorResponse;
-import io.braid.broker.operate.RestartCheck;
-import io.braid.broker.operate.RestartCheckRequest;
-import io.braid.broker.operate.RestartCheckResponse;
-import io.braid.broker.operate.ShardStatsRequest;
-import io.braid.broker.operate.ShardStatsResponse;
-import io.braid.broker.shard.ShardStatus;
+import io.braid.broker.operator.DescribeShardsRequest;
+import io.braid.broker.operator.DescribeShardsResponse;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.OperatorResponse;
+import io.braid.broker.operator.RestartCheck;
+import io.braid.broker.operator.RestartCheckRequest;
+import io.braid.broker.operator.RestartCheckResponse;
+import io.braid.broker.operator.ShardStatsRequest;
+import io.braid.broker.operator.ShardStatsResponse;
+import io.braid.broker.operator.ShardStatus;
 import io.braid.cli.console.Failure;
 import io.braid.client.network.ClientSecurity;
 import io.braid.client.network.LoginExchange;

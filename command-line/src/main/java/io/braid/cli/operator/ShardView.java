@@ -1,7 +1,7 @@
 package io.braid.cli.operator;
 
-import io.braid.broker.operate.DescribeShardsResponse;
-import io.braid.broker.shard.ShardStatus;
+import io.braid.broker.operator.DescribeShardsResponse;
+import io.braid.broker.operator.ShardStatus;
 import io.braid.cli.console.CliException;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.ClusterImage;

@@ -1,6 +1,6 @@
 package io.braid.cli.topics;
 
-import io.braid.broker.operate.DescribeShardsResponse.PoolTopics;
+import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.TopicsClient;
 import io.braid.cli.console.CliException;

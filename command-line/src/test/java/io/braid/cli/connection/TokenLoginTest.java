@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.braid.broker.authentication.TestTokens;
 import io.braid.broker.node.TestNode;
-import io.braid.broker.node.TestTokens;
 import io.braid.cli.CommandLineRun;
 import io.braid.cli.console.ExitCode;
 import java.io.IOException;

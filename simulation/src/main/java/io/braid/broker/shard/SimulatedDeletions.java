@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.peer.Decider;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;

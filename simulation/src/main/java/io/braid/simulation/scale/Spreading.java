@@ -1,6 +1,6 @@
 package io.braid.simulation.scale;
 
-import io.braid.broker.handler.WatchHistory;
+import io.braid.broker.metadata.WatchHistory;
 import io.braid.client.routing.RoutingTable;
 import io.braid.image.ClusterImage;
 import io.braid.simulation.Chance;

@@ -1,10 +1,10 @@
 package io.braid.simulation.scale;
 
-import io.braid.broker.handler.WatchAnswers;
-import io.braid.broker.handler.WatchHistory;
-import io.braid.broker.handler.WatchScope;
-import io.braid.broker.security.Authorizer;
-import io.braid.broker.security.Caller;
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.metadata.WatchAnswers;
+import io.braid.broker.metadata.WatchHistory;
+import io.braid.broker.metadata.WatchScope;
 import io.braid.client.routing.RoutingNews;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;

@@ -1,0 +1,97 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.acl.AclFilters;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.NextEntries;
+import io.braid.image.AclGrant;
+import io.braid.protocol.page.ListPageRequest;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+
+/** DescribeAclsPage: DescribeAcls in pages, by principal and resource. A page costs a look at all principals' resources. */
+final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
+    static final int PAGE = 10_000;
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final boolean enabled;
+    private final Executor background;
+
+    AclsPageHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.enabled = enabled;
+        this.background = background;
+    }
+
+    @Override
+    public Executor executorFor(short version, ListPageRequest request) {
+        return background;
+    }
+
+    @Override
+    public CompletableFuture<ListPageResponse> answer(Caller caller, short version, ListPageRequest request) {
+        return CompletableFuture.completedFuture(answerNow(caller, version, request));
+    }
+
+    private ListPageResponse answerNow(Caller caller, short version, ListPageRequest request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
+            return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
+        }
+        if (!enabled) {
+            return failure(version, request, Errors.SECURITY_DISABLED);
+        }
+        AclBindingFilter filter = AclFilters.of((DescribeAclsRequestData) request.question());
+        if (filter.isUnknown()) {
+            return failure(version, request, Errors.INVALID_REQUEST);
+        }
+        NextEntries<AclBinding> next = new NextEntries<>(request.after(), PAGE);
+        metadata.image().acls().forEachGrant(grant -> {
+            String begin = begin(grant);
+            if (next.reaches(begin)) {
+                grant.forEach(acl -> {
+                    if (filter.matches(acl)) {
+                        next.offer(begin + end(acl), acl);
+                    }
+                });
+            }
+        });
+        NextEntries.Page<AclBinding> page = next.page();
+        return new ListPageResponse(
+                PageApis.ACLS,
+                new DescribeAclsResponseData().setResources(DescribeAclsResponse.aclsResources(page.entries())),
+                page.next());
+    }
+
+    /** With a zero behind each text, so that texts are compared before what comes behind them. */
+    private static String begin(AclGrant grant) {
+        return grant.principal()
+                + '\0'
+                + (char) grant.pattern().type()
+                + grant.pattern().name()
+                + '\0'
+                + (grant.pattern().prefixed() ? 'p' : 'l');
+    }
+
+    private static String end(AclBinding acl) {
+        return "" + (char) acl.entry().permissionType().code()
+                + (char) acl.entry().operation().code() + acl.entry().host();
+    }
+
+    @Override
+    public ListPageResponse failure(short version, ListPageRequest request, Errors error) {
+        return new ListPageResponse(PageApis.ACLS, error);
+    }
+}

@@ -1,0 +1,157 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.GroupConfigs;
+import io.braid.broker.config.LoggerLevels;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.RuleKeys;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicDefaultKeys;
+import io.braid.broker.handler.GatewayView;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.metadata.DescribeClusterHandler;
+import io.braid.broker.metadata.DescribeTopicPartitionsHandler;
+import io.braid.broker.metadata.ListenerViews;
+import io.braid.broker.metadata.MetadataHandler;
+import io.braid.broker.metadata.ShardReadiness;
+import io.braid.broker.topic.AlterPartitionReassignmentsHandler;
+import io.braid.broker.topic.CreatePartitionsHandler;
+import io.braid.broker.topic.CreateTopicsHandler;
+import io.braid.broker.topic.DeletePrefixHandler;
+import io.braid.broker.topic.DeleteTopicsHandler;
+import io.braid.broker.topic.ElectLeadersHandler;
+import io.braid.broker.topic.ListPartitionReassignmentsHandler;
+import io.braid.broker.topic.LogDirs;
+import io.braid.broker.topic.SortedTopicNames;
+import io.braid.broker.topic.TopicAutoCreator;
+import io.braid.broker.topic.TopicCreator;
+import io.braid.broker.topic.TopicDefaults;
+import io.braid.broker.topic.TopicSumsHandler;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.protocol.page.PageApis;
+import io.braid.quorum.QuorumInfo;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Puts the handlers of metadata and administration together.
+ *
+ * @param node the node's configuration
+ * @param metadata the cluster's metadata
+ * @param readiness what this broker says of the shards that it leads
+ * @param authorizer asked by every handler
+ * @param logDirs what this broker stores
+ * @param quorum asks a controller for what it knows of the quorum
+ * @param names kept for all who go through topics by their names
+ * @param background a few threads for answers that would hold up an event loop; its queue must be bounded. A request
+ *     that it rejects closes its connection
+ */
+public record AdminHandlers(
+        NodeConfig node,
+        MetadataSource metadata,
+        ShardReadiness readiness,
+        Authorizer authorizer,
+        LogDirs logDirs,
+        Supplier<CompletableFuture<QuorumInfo>> quorum,
+        InitProducerIdHandler producers,
+        SortedTopicNames names,
+        Executor background) {
+
+    /** InitProducerId is offered up to this version, the newest of the message classes, though Kafka calls it unstable. */
+    private static final int INIT_PRODUCER_ID_VERSIONS = 6;
+
+    /** Adds a handler for each API of metadata and administration. */
+    public void addTo(HandlerTable.Builder table) {
+        int nodeId = node.node().nodeId();
+        ConfigValues values = node.values();
+        TopicConfigs topicConfigs = new TopicConfigs(values);
+        ListenerViews views = new ListenerViews(nodeId, metadata, readiness, GatewayView.of(node));
+        ResourceConfigs configs = new ResourceConfigs(
+                nodeId, topicConfigs, new BrokerConfigs(values), new GroupConfigs(values), LoggerLevels.ofProcess());
+        ConfigAlterer alterer = new ConfigAlterer(metadata, authorizer, configs);
+        PoolPolicy policy =
+                new PoolPolicy(node.quorum().shardsPerPool(), node.quorum().minBrokersForPool());
+        TopicCreator creator = new TopicCreator(nodeId, metadata, topicConfigs, defaults(), policy);
+        NodeConfig.Topics topics = node.topics();
+        AccessConfig access = AccessConfig.of(values);
+        table.knowing(ApiKeys.API_VERSIONS, catalog -> new ApiVersionsHandler(catalog, nodeId, metadata))
+                .kafka(
+                        ApiKeys.METADATA,
+                        new MetadataHandler(
+                                views, authorizer, new TopicAutoCreator(creator), this::mayAppear, background))
+                .kafka(
+                        ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+                        new DescribeTopicPartitionsHandler(
+                                views, authorizer, names, node.requests().maxDescribedPartitions(), background))
+                .kafka(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(views, authorizer))
+                .kafka(
+                        ApiKeys.DESCRIBE_QUORUM,
+                        new DescribeQuorumHandler(authorizer, quorum, System::currentTimeMillis))
+                .kafka(
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        new DescribeLogDirsHandler(nodeId, metadata, authorizer, logDirs, background))
+                .vendor(
+                        PageApis.api(PageApis.TOPIC_SUMS),
+                        new TopicSumsHandler(nodeId, metadata, authorizer, logDirs, names, background))
+                .vendor(
+                        PageApis.api(PageApis.DELETE_TOPICS),
+                        new DeletePrefixHandler(
+                                metadata, authorizer, topics.deleteEnabled(), names, System::nanoTime, background))
+                .kafka(ApiKeys.CREATE_TOPICS, new CreateTopicsHandler(metadata, authorizer, creator, background))
+                .kafka(
+                        ApiKeys.DELETE_TOPICS,
+                        new DeleteTopicsHandler(metadata, authorizer, topics.deleteEnabled(), background))
+                .kafka(
+                        ApiKeys.CREATE_PARTITIONS,
+                        new CreatePartitionsHandler(metadata, authorizer, topics.maxPartitions(), background))
+                .kafka(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsHandler(metadata, authorizer, configs))
+                .kafka(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(alterer))
+                .kafka(ApiKeys.ALTER_CONFIGS, new AlterConfigsHandler(alterer))
+                .kafka(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(metadata, authorizer, background))
+                .kafka(
+                        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                        new AlterPartitionReassignmentsHandler(metadata, authorizer))
+                .kafka(
+                        ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                        new ListPartitionReassignmentsHandler(metadata, authorizer, background))
+                .kafka(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(metadata, authorizer, background))
+                .kafka(ApiKeys.INIT_PRODUCER_ID, 0, INIT_PRODUCER_ID_VERSIONS, producers)
+                .kafka(
+                        ApiKeys.DESCRIBE_ACLS,
+                        new DescribeAclsHandler(metadata, authorizer, access.enabled(), background))
+                .vendor(
+                        PageApis.api(PageApis.ACLS),
+                        new AclsPageHandler(metadata, authorizer, access.enabled(), background))
+                .kafka(ApiKeys.CREATE_ACLS, new CreateAclsHandler(metadata, authorizer, access.enabled()))
+                .kafka(ApiKeys.DELETE_ACLS, new DeleteAclsHandler(metadata, authorizer, access.enabled(), background));
+    }
+
+    /** Whether a client's first look at a topic may create it. */
+    private boolean mayAppear(ClusterImage image, String topic) {
+        String ruled = image.prefixRules().settings(topic, Configs.EMPTY).get(RuleKeys.AUTO_CREATE.name());
+        return ruled == null
+                ? node.topics().autoCreate()
+                : RuleKeys.AUTO_CREATE.type().parse(ruled);
+    }
+
+    private TopicDefaults defaults() {
+        NodeConfig.Topics topics = node.topics();
+        ConfigValues given = node.values();
+        return new TopicDefaults(
+                given.isGiven(TopicDefaultKeys.NUM_PARTITIONS.name())
+                        ? topics.numPartitions()
+                        : TopicDefaults.OF_THE_CLUSTER,
+                given.isGiven(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
+                        ? topics.defaultReplicationFactor()
+                        : TopicDefaults.OF_THE_CLUSTER,
+                topics.maxPartitions());
+    }
+}

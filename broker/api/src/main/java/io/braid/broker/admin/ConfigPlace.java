@@ -1,0 +1,25 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.config.RuleName;
+import io.braid.image.ClusterImage;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Where the cluster's metadata has the configs of a resource.
+ *
+ * @param type as in {@link io.braid.image.ResourceConfig}
+ */
+record ConfigPlace(byte type, String name) {
+
+    static ConfigPlace of(ConfigResource resource) {
+        return RuleName.prefix(resource)
+                .map(prefix -> new ConfigPlace(ClusterImage.PREFIX_RULE_RESOURCE, prefix))
+                .orElseGet(() -> new ConfigPlace(resource.type().id(), resource.name()));
+    }
+
+    /** What is set there. */
+    Map<String, String> in(ClusterImage image) {
+        return image.config(type, name);
+    }
+}

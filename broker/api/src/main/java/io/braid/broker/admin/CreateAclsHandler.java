@@ -1,0 +1,125 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.image.HostPattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * CreateAcls: makes those that are sound; one that is there already is a success, as in Kafka. {@link
+ * Errors#SECURITY_DISABLED} on a node without access control.
+ */
+public final class CreateAclsHandler implements AnsweringHandler<CreateAclsRequestData, CreateAclsResponseData> {
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final boolean enabled;
+
+    public CreateAclsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.enabled = enabled;
+    }
+
+    @Override
+    public CompletableFuture<CreateAclsResponseData> answer(
+            Caller caller, short version, CreateAclsRequestData request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        if (!enabled) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
+        }
+        List<AclCreationResult> results = new ArrayList<>();
+        List<AclCreationResult> asked = new ArrayList<>();
+        List<AclBinding> sound = new ArrayList<>();
+        for (AclCreation creation : request.creations()) {
+            AclCreationResult result = new AclCreationResult();
+            results.add(result);
+            String fault = fault(creation);
+            if (fault.isEmpty()) {
+                sound.add(CreateAclsRequest.aclBinding(creation));
+                asked.add(result);
+            } else {
+                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(fault);
+            }
+        }
+        CreateAclsResponseData response = new CreateAclsResponseData().setResults(results);
+        if (sound.isEmpty()) {
+            return CompletableFuture.completedFuture(response);
+        }
+        return metadata.submit(new Command.AlterAcls(true, sound)).thenApply(made -> {
+            List<CommandResult.Item> items = CommandItems.of(made, sound.size());
+            for (int i = 0; i < items.size(); i++) {
+                if (items.get(i).error() != Errors.DUPLICATE_RESOURCE) {
+                    ApiError error = CommandItems.errorOf(items.get(i));
+                    asked.get(i).setErrorCode(error.error().code()).setErrorMessage(error.message());
+                }
+            }
+            return response;
+        });
+    }
+
+    /** What is wrong with an ACL, in Kafka's words where it has some; empty if nothing is. */
+    private static String fault(AclCreation acl) {
+        ResourceType type = ResourceType.fromCode(acl.resourceType());
+        PatternType patternType = PatternType.fromCode(acl.resourcePatternType());
+        AclOperation operation = AclOperation.fromCode(acl.operation());
+        AclPermissionType permission = AclPermissionType.fromCode(acl.permissionType());
+        if (type == ResourceType.CLUSTER && !acl.resourceName().equals(Authorizer.CLUSTER)) {
+            return "The only valid name for the CLUSTER resource is " + Authorizer.CLUSTER;
+        }
+        if (acl.resourceName().isEmpty()) {
+            return "Invalid empty resource name";
+        }
+        if (type == ResourceType.UNKNOWN || type == ResourceType.ANY) {
+            return "Invalid resourceType " + type;
+        }
+        if (patternType != PatternType.LITERAL && patternType != PatternType.PREFIXED) {
+            return "Invalid patternType " + patternType;
+        }
+        if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
+            return "Invalid operation " + operation;
+        }
+        return switch (permission) {
+            case ALLOW, DENY -> faultOfCaller(acl.principal(), acl.host());
+            case UNKNOWN, ANY -> "Invalid permissionType " + permission;
+        };
+    }
+
+    private static String faultOfCaller(String principal, String host) {
+        if (principal.indexOf(':') <= 0) {
+            return "expected a string in format principalType:principalName but got " + principal;
+        }
+        return HostPattern.of(host).isBrokenNetwork() ? host + " is no network such as 10.0.0.0/8" : "";
+    }
+
+    @Override
+    public CreateAclsResponseData failure(short version, CreateAclsRequestData request, Errors error) {
+        CreateAclsResponseData response = new CreateAclsResponseData();
+        request.creations().forEach(creation -> response.results()
+                .add(new AclCreationResult()
+                        .setErrorCode(error.code())
+                        .setErrorMessage(DescribeAclsHandler.messageOf(error))));
+        return response;
+    }
+}

@@ -1,0 +1,173 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.acl.AclFilters;
+import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.Limits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/**
+ * DeleteAcls: takes away what filters are about, and says what that was. {@link Errors#SECURITY_DISABLED} on a node without
+ * access control.
+ */
+public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
+
+    private static final long MATCH_BYTES = 64;
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final boolean enabled;
+    private final Executor background;
+
+    public DeleteAclsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.enabled = enabled;
+        this.background = background;
+    }
+
+    @Override
+    public CompletableFuture<DeleteAclsResponseData> answer(
+            Caller caller, short version, DeleteAclsRequestData request, ResponseMemory memory) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        if (!enabled) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
+        }
+        // A command that changes nothing: once it is answered, this broker knows every ACL that was made before, on
+        // whatever broker.
+        return metadata.submit(new Command.AlterAcls(false, List.of()))
+                .thenComposeAsync(
+                        current -> current.ok()
+                                ? delete(request, memory)
+                                : CompletableFuture.completedFuture(failure(
+                                        request,
+                                        new ApiError(
+                                                current.error(),
+                                                current.message().isEmpty()
+                                                        ? current.error().message()
+                                                        : current.message()))),
+                        background);
+    }
+
+    private CompletableFuture<DeleteAclsResponseData> delete(DeleteAclsRequestData request, ResponseMemory memory) {
+        List<AclBindingFilter> filters = request.filters().stream()
+                .map(filter -> AclFilters.of(
+                        filter.resourceTypeFilter(),
+                        filter.resourceNameFilter(),
+                        filter.patternTypeFilter(),
+                        filter.principalFilter(),
+                        filter.hostFilter(),
+                        filter.operation(),
+                        filter.permissionType()))
+                .toList();
+        List<List<AclBinding>> found = AclFilters.find(
+                metadata.image().acls(),
+                filters.stream().filter(filter -> !filter.isUnknown()).toList(),
+                acl -> memory.charge(bytesOf(acl)));
+        Set<AclBinding> all = new LinkedHashSet<>();
+        found.forEach(all::addAll);
+        if (all.size() > Limits.MAX_ACLS_AT_ONCE) {
+            return CompletableFuture.completedFuture(failure(
+                    request,
+                    new ApiError(
+                            Errors.INVALID_REQUEST,
+                            "Cannot remove more than " + Limits.MAX_ACLS_AT_ONCE
+                                    + " acls in a single delete operation.")));
+        }
+        if (all.isEmpty()) {
+            return CompletableFuture.completedFuture(answer(filters, found, Map.of()));
+        }
+        List<AclBinding> ordered = List.copyOf(all);
+        return metadata.submit(new Command.AlterAcls(false, ordered)).thenApply(result -> {
+            List<CommandResult.Item> items = CommandItems.of(result, ordered.size());
+            Map<AclBinding, ApiError> errors = new HashMap<>();
+            for (int i = 0; i < items.size(); i++) {
+                if (!items.get(i).ok()) {
+                    errors.put(ordered.get(i), CommandItems.errorOf(items.get(i)));
+                }
+            }
+            return answer(filters, found, errors);
+        });
+    }
+
+    /** Estimates a match in the response. Each filter lists its own matches, so an ACL can appear many times. */
+    private static long bytesOf(AclBinding acl) {
+        return MATCH_BYTES
+                + acl.pattern().name().length()
+                + acl.entry().principal().length()
+                + acl.entry().host().length();
+    }
+
+    /** What was found and could be taken away; somebody else may have been faster. */
+    private static DeleteAclsResponseData answer(
+            List<AclBindingFilter> filters, List<List<AclBinding>> found, Map<AclBinding, ApiError> errors) {
+        List<DeleteAclsFilterResult> results = new ArrayList<>();
+        int next = 0;
+        for (AclBindingFilter filter : filters) {
+            DeleteAclsFilterResult result = new DeleteAclsFilterResult();
+            results.add(result);
+            if (filter.isUnknown()) {
+                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage("Unknown filter.");
+                continue;
+            }
+            for (AclBinding acl : found.get(next++)) {
+                ApiError error = errors.getOrDefault(acl, ApiError.NONE);
+                if (error.error() != Errors.RESOURCE_NOT_FOUND) {
+                    result.matchingAcls().add(deleted(acl, error));
+                }
+            }
+        }
+        return new DeleteAclsResponseData().setFilterResults(results);
+    }
+
+    private static DeleteAclsMatchingAcl deleted(AclBinding acl, ApiError error) {
+        return new DeleteAclsMatchingAcl()
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message())
+                .setResourceType(acl.pattern().resourceType().code())
+                .setResourceName(acl.pattern().name())
+                .setPatternType(acl.pattern().patternType().code())
+                .setPrincipal(acl.entry().principal())
+                .setHost(acl.entry().host())
+                .setOperation(acl.entry().operation().code())
+                .setPermissionType(acl.entry().permissionType().code());
+    }
+
+    @Override
+    public DeleteAclsResponseData failure(short version, DeleteAclsRequestData request, Errors error) {
+        return failure(request, new ApiError(error, DescribeAclsHandler.messageOf(error)));
+    }
+
+    private static DeleteAclsResponseData failure(DeleteAclsRequestData request, ApiError error) {
+        DeleteAclsResponseData response = new DeleteAclsResponseData();
+        request.filters().forEach(filter -> response.filterResults()
+                .add(new DeleteAclsFilterResult()
+                        .setErrorCode(error.error().code())
+                        .setErrorMessage(error.message())));
+        return response;
+    }
+}

@@ -1,0 +1,69 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.acl.AclFilters;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+
+/** DescribeAcls: the ACLs that a filter is about. {@link Errors#SECURITY_DISABLED} on a node without access control. */
+public final class DescribeAclsHandler implements AnsweringHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final boolean enabled;
+    private final Executor background;
+
+    public DescribeAclsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.enabled = enabled;
+        this.background = background;
+    }
+
+    @Override
+    public Executor executorFor(short version, DescribeAclsRequestData request) {
+        return background;
+    }
+
+    @Override
+    public CompletableFuture<DescribeAclsResponseData> answer(
+            Caller caller, short version, DescribeAclsRequestData request) {
+        return CompletableFuture.completedFuture(answerNow(caller, version, request));
+    }
+
+    private DescribeAclsResponseData answerNow(Caller caller, short version, DescribeAclsRequestData request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
+            return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
+        }
+        if (!enabled) {
+            return failure(version, request, Errors.SECURITY_DISABLED);
+        }
+        AclBindingFilter filter = AclFilters.of(request);
+        if (filter.isUnknown()) {
+            return failure(version, request, Errors.INVALID_REQUEST);
+        }
+        List<AclBinding> found =
+                AclFilters.find(metadata.image().acls(), List.of(filter)).get(0);
+        return new DescribeAclsResponseData().setResources(DescribeAclsResponse.aclsResources(found));
+    }
+
+    @Override
+    public DescribeAclsResponseData failure(short version, DescribeAclsRequestData request, Errors error) {
+        return new DescribeAclsResponseData().setErrorCode(error.code()).setErrorMessage(messageOf(error));
+    }
+
+    static String messageOf(Errors error) {
+        return error == Errors.SECURITY_DISABLED ? "No Authorizer is configured." : error.message();
+    }
+}

@@ -1,0 +1,167 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.config.ConfigEntry;
+import io.braid.broker.config.ConfigType;
+import io.braid.broker.config.RuleName;
+import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.broker.topic.TopicCreator;
+import io.braid.image.ClusterImage;
+import io.braid.image.PrefixRules;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/**
+ * DescribeConfigs of topics and of rules for them, of this broker and its loggers, of the defaults of all brokers (broker ""), of groups, and of
+ * subscriptions to the metrics of clients.
+ */
+public final class DescribeConfigsHandler
+        implements ChargingHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
+
+    /** The estimated heap of an entry with its synonyms. Its strings are shared with the metadata. */
+    private static final int ENTRY_BYTES = 192;
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final ResourceConfigs configs;
+
+    public DescribeConfigsHandler(MetadataSource metadata, Authorizer authorizer, ResourceConfigs configs) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.configs = configs;
+    }
+
+    @Override
+    public CompletableFuture<DescribeConfigsResponseData> answer(
+            Caller caller, short version, DescribeConfigsRequestData request, ResponseMemory memory) {
+        ClusterImage image = metadata.image();
+        DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        Map<Likeness, List<DescribeConfigsResourceResult>> told = new HashMap<>();
+        for (DescribeConfigsResource asked : request.resources()) {
+            ConfigResource resource =
+                    new ConfigResource(ConfigResource.Type.forId(asked.resourceType()), asked.resourceName());
+            Optional<ApiError> refusal = ConfigAccess.denied(
+                            authorizer, caller, AclOperation.DESCRIBE_CONFIGS, resource)
+                    .or(() -> configs.refusal(resource))
+                    .or(() -> missing(image, resource));
+            response.results()
+                    .add(refusal.map(error -> failed(asked, error))
+                            .orElseGet(() -> described(image, request, asked, resource, told, memory)));
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    @Override
+    public DescribeConfigsResponseData failure(short version, DescribeConfigsRequestData request, Errors error) {
+        DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        request.resources().forEach(asked -> response.results().add(failed(asked, new ApiError(error, null))));
+        return response;
+    }
+
+    private static Optional<ApiError> missing(ClusterImage image, ConfigResource resource) {
+        return resource.type() == ConfigResource.Type.TOPIC
+                        && RuleName.prefix(resource).isEmpty()
+                        && image.topic(resource.name()).isEmpty()
+                ? Optional.of(ApiError.fromThrowable(Errors.UNKNOWN_TOPIC_OR_PARTITION.exception()))
+                : Optional.empty();
+    }
+
+    /** Topics that have this in common are described alike: a request may be about thousands of them. */
+    private record Likeness(Map<String, String> own, List<PrefixRules.Rule> rules, Set<String> keys) {}
+
+    private DescribeConfigsResult described(
+            ClusterImage image,
+            DescribeConfigsRequestData request,
+            DescribeConfigsResource asked,
+            ConfigResource resource,
+            Map<Likeness, List<DescribeConfigsResourceResult>> told,
+            ResponseMemory memory) {
+        Set<String> keys = asked.configurationKeys() == null ? Set.of() : new HashSet<>(asked.configurationKeys());
+        boolean topic = resource.type() == ConfigResource.Type.TOPIC
+                && RuleName.prefix(resource).isEmpty();
+        List<DescribeConfigsResourceResult> entries = topic
+                ? told.computeIfAbsent(
+                        new Likeness(
+                                ConfigPlace.of(resource).in(image), TopicCreator.rules(image, resource.name()), keys),
+                        likeness -> entries(image, request, resource, keys, memory))
+                : entries(image, request, resource, keys, memory);
+        return new DescribeConfigsResult()
+                .setResourceType(asked.resourceType())
+                .setResourceName(asked.resourceName())
+                .setErrorMessage(null)
+                .setConfigs(entries);
+    }
+
+    /** @param keys those that are asked for; none for all */
+    private List<DescribeConfigsResourceResult> entries(
+            ClusterImage image,
+            DescribeConfigsRequestData request,
+            ConfigResource resource,
+            Set<String> keys,
+            ResponseMemory memory) {
+        List<DescribeConfigsResourceResult> entries = new ArrayList<>();
+        for (ConfigEntry entry : configs.describe(image, resource)) {
+            if (keys.isEmpty() || keys.contains(entry.name())) {
+                entries.add(described(entry, request.includeSynonyms(), request.includeDocumentation()));
+            }
+        }
+        memory.charge((long) ENTRY_BYTES * entries.size());
+        return entries;
+    }
+
+    private static DescribeConfigsResourceResult described(
+            ConfigEntry entry, boolean withSynonyms, boolean withDocumentation) {
+        DescribeConfigsResourceResult result = new DescribeConfigsResourceResult()
+                .setName(entry.name())
+                .setValue(shown(entry, entry.value()))
+                .setReadOnly(entry.readOnly())
+                .setIsSensitive(entry.isSensitive())
+                .setConfigSource(entry.source().id())
+                .setConfigType(entry.key().type().wire().id())
+                .setDocumentation(withDocumentation ? entry.key().documentation() : null);
+        if (withSynonyms) {
+            for (ConfigEntry.Synonym synonym : entry.synonyms()) {
+                result.synonyms()
+                        .add(new DescribeConfigsSynonym()
+                                .setName(synonym.name())
+                                .setValue(shown(entry, synonym.value()))
+                                .setSource(synonym.source().id()));
+            }
+        }
+        return result;
+    }
+
+    /** "" means that nothing is set, which is null on the wire, except that a list may be empty. A secret is null too. */
+    private static String shown(ConfigEntry entry, String value) {
+        boolean unset = value.isEmpty() && entry.key().type().wire() != ConfigType.Wire.LIST;
+        return unset || entry.isSensitive() ? null : value;
+    }
+
+    private static DescribeConfigsResult failed(DescribeConfigsResource asked, ApiError error) {
+        return new DescribeConfigsResult()
+                .setResourceType(asked.resourceType())
+                .setResourceName(asked.resourceName())
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.messageWithFallback())
+                .setConfigs(List.of());
+    }
+}

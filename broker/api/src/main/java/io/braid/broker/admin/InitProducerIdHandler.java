@@ -1,0 +1,89 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.handler.TransactionalProducers;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * InitProducerId: for idempotent producers a new producer id in epoch 0, also for one that shows an id it had; producers with a transactional id are
+ * given theirs by the coordinator.
+ */
+public final class InitProducerIdHandler
+        implements AnsweringHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
+
+    private static final short FIRST_VERSION_WITH_FENCED = 4;
+
+    private final Authorizer authorizer;
+    private final ProducerIds ids;
+    private final TransactionalProducers transactional;
+
+    public InitProducerIdHandler(Authorizer authorizer, ProducerIds ids, TransactionalProducers transactional) {
+        this.authorizer = authorizer;
+        this.ids = ids;
+        this.transactional = transactional;
+    }
+
+    @Override
+    public CompletableFuture<InitProducerIdResponseData> answer(
+            Caller caller, short version, InitProducerIdRequestData request) {
+        Errors refusal = refusal(caller, request);
+        if (refusal != Errors.NONE) {
+            return CompletableFuture.completedFuture(failure(version, request, refusal));
+        }
+        if (request.transactionalId() != null) {
+            return transactional.init(caller, request);
+        }
+        return ids.next()
+                .thenApply(id -> id.isPresent()
+                        ? new InitProducerIdResponseData()
+                                .setProducerId(id.getAsLong())
+                                .setProducerEpoch((short) 0)
+                        : failure(version, request, Errors.COORDINATOR_LOAD_IN_PROGRESS));
+    }
+
+    @Override
+    public InitProducerIdResponseData failure(short version, InitProducerIdRequestData request, Errors error) {
+        boolean knowsFenced = version >= FIRST_VERSION_WITH_FENCED;
+        Errors told = error == Errors.PRODUCER_FENCED && !knowsFenced ? Errors.INVALID_PRODUCER_EPOCH : error;
+        return new InitProducerIdResponseData()
+                .setErrorCode(told.code())
+                .setProducerId(RecordBatch.NO_PRODUCER_ID)
+                .setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
+    }
+
+    private Errors refusal(Caller caller, InitProducerIdRequestData request) {
+        String transactionalId = request.transactionalId();
+        if (transactionalId != null) {
+            if (!authorizer.allows(caller, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
+                return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            }
+            if (request.enable2Pc()
+                    && !authorizer.allows(
+                            caller, AclOperation.TWO_PHASE_COMMIT, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
+                return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            }
+            return transactionalId.isEmpty() || !isWhole(request) ? Errors.INVALID_REQUEST : Errors.NONE;
+        }
+        if (!authorizer.quietly().allowsOnCluster(caller, AclOperation.IDEMPOTENT_WRITE)
+                && !authorizer.allowsOnSome(caller, AclOperation.WRITE, ResourceType.TOPIC)) {
+            return Errors.CLUSTER_AUTHORIZATION_FAILED;
+        }
+        return isWhole(request) ? Errors.NONE : Errors.INVALID_REQUEST;
+    }
+
+    /** Whether it names a producer with its epoch, or none. */
+    private static boolean isWhole(InitProducerIdRequestData request) {
+        boolean hasId = request.producerId() != RecordBatch.NO_PRODUCER_ID;
+        boolean hasEpoch = request.producerEpoch() != RecordBatch.NO_PRODUCER_EPOCH;
+        return hasId == hasEpoch;
+    }
+}

@@ -1,0 +1,69 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.RequestHandler;
+import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Limits how many listings of all groups, transactions or stored partitions are built concurrently. Their parts are collected from many shards
+ * and can be charged only when they are complete. Further listings wait in the order of their arrival; the limits on requests bound the queue.
+ * Requests must have passed {@link ResponseLimits}. Thread-safe.
+ */
+public final class ListingQueue implements RequestHandler {
+    static final int MAX_RUNNING = 2;
+
+    private final RequestHandler next;
+
+    // Guarded by this.
+    private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
+    private int running;
+
+    public ListingQueue(RequestHandler next) {
+        this.next = next;
+    }
+
+    @Override
+    public void handle(RequestContext request) {
+        short key = request.apiKey();
+        if (key != ApiKeys.LIST_GROUPS.id
+                && key != ApiKeys.LIST_TRANSACTIONS.id
+                && key != ApiKeys.DESCRIBE_LOG_DIRS.id) {
+            next.handle(request);
+        } else if (startsOrWaits(request)) {
+            start(request);
+        }
+    }
+
+    private synchronized boolean startsOrWaits(RequestContext request) {
+        if (running == MAX_RUNNING) {
+            waiting.add(request);
+            return false;
+        }
+        running++;
+        return true;
+    }
+
+    private void start(RequestContext request) {
+        ResponseMemory.of(request).whenBuilt(this::startNext);
+        next.handle(request);
+    }
+
+    private void startNext() {
+        RequestContext request;
+        synchronized (this) {
+            request = waiting.poll();
+            if (request == null) {
+                running--;
+                return;
+            }
+        }
+        try {
+            request.connection().eventLoop().execute(request.confined(() -> start(request)));
+        } catch (RejectedExecutionException e) {
+            request.close("the node is stopping");
+        }
+    }
+}

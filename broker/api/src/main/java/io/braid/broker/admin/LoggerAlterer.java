@@ -1,0 +1,63 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.admin.ConfigAlterer.Alteration;
+import io.braid.broker.admin.ConfigAlterer.Edit;
+import io.braid.broker.config.LoggerLevels;
+import io.braid.controller.ConfigChange.Kind;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/**
+ * Checks and makes changes to the levels of this broker's loggers: IncrementalAlterConfigs of a BROKER_LOGGER. They are not part of
+ * the metadata. Thread-safe.
+ */
+final class LoggerAlterer {
+
+    private final LoggerLevels loggers;
+
+    LoggerAlterer(LoggerLevels loggers) {
+        this.loggers = loggers;
+    }
+
+    /** The first thing that is wrong with what is asked for; empty when it can be done. */
+    Optional<ApiError> refusal(Alteration alteration) {
+        if (alteration.replaceAll()) {
+            return Optional.of(new ApiError(
+                    Errors.INVALID_REQUEST,
+                    "The levels of loggers are changed one by one, with IncrementalAlterConfigs."));
+        }
+        return alteration.edits().stream()
+                .flatMap(edit -> refusal(edit).stream())
+                .findFirst();
+    }
+
+    void change(List<Edit> edits) {
+        for (Edit edit : edits) {
+            if (Kind.of(edit.kind()) == Kind.SET) {
+                loggers.set(edit.key(), edit.value());
+            } else {
+                loggers.reset(edit.key());
+            }
+        }
+    }
+
+    private Optional<ApiError> refusal(Edit edit) {
+        Kind kind = Kind.of(edit.kind());
+        return switch (kind) {
+            case SET ->
+                loggers.check(edit.key(), edit.value())
+                        .map(problem -> new ApiError(Errors.INVALID_CONFIG, problem.message()));
+            case DELETE ->
+                edit.key().equals(LoggerLevels.ROOT)
+                        ? Optional.of(new ApiError(
+                                Errors.INVALID_REQUEST, "Removing the log level of the root logger is not allowed"))
+                        : loggers.checkName(edit.key())
+                                .map(problem -> new ApiError(Errors.INVALID_CONFIG, problem.message()));
+            case APPEND, SUBTRACT ->
+                Optional.of(new ApiError(
+                        Errors.INVALID_REQUEST, kind + " operation is not allowed for the BROKER_LOGGER resource"));
+        };
+    }
+}

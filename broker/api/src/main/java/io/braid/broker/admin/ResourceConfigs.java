@@ -1,0 +1,234 @@
+package io.braid.broker.admin;
+
+import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.CleanupPolicy;
+import io.braid.broker.config.ClientMetricsConfigs;
+import io.braid.broker.config.ConfigEntry;
+import io.braid.broker.config.ConfigProblem;
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.GroupConfigs;
+import io.braid.broker.config.LoggerLevels;
+import io.braid.broker.config.RuleName;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicDefaultKeys;
+import io.braid.broker.topic.TopicCreator;
+import io.braid.controller.NewTopicDefaults;
+import io.braid.image.ClusterImage;
+import io.braid.image.PrefixRules;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** The configs of topics, rules, brokers, groups and so on under one roof, as the config APIs address them. Thread-safe. */
+public final class ResourceConfigs {
+
+    /** As long as a topic's name may be. */
+    private static final int MAX_PREFIX = 249;
+
+    private final int nodeId;
+    private final TopicConfigs topics;
+    private final BrokerConfigs brokers;
+    private final GroupConfigs groups;
+    private final ClientMetricsConfigs clientMetrics = new ClientMetricsConfigs();
+    private final LoggerLevels loggers;
+
+    /**
+     * @param nodeId this broker, the only one whose configs it can tell
+     */
+    public ResourceConfigs(
+            int nodeId, TopicConfigs topics, BrokerConfigs brokers, GroupConfigs groups, LoggerLevels loggers) {
+        this.nodeId = nodeId;
+        this.topics = topics;
+        this.brokers = brokers;
+        this.groups = groups;
+        this.loggers = loggers;
+    }
+
+    /** Why a resource of this name cannot have configs here, be it known or not; empty when it can. */
+    Optional<ApiError> refusal(ConfigResource resource) {
+        String name = resource.name();
+        return switch (resource.type()) {
+            case TOPIC ->
+                RuleName.prefix(resource).map(ResourceConfigs::invalidPrefix).orElseGet(() -> invalidTopic(name));
+            case BROKER -> wrongBroker(name);
+            case GROUP ->
+                name.isEmpty() ? error(Errors.INVALID_REQUEST, "Group name must not be empty") : Optional.empty();
+            case CLIENT_METRICS ->
+                name.isEmpty()
+                        ? error(Errors.INVALID_REQUEST, "Client metrics subscription name must not be empty")
+                        : Optional.empty();
+            case BROKER_LOGGER ->
+                name.isEmpty() ? error(Errors.INVALID_REQUEST, "Broker id must not be empty") : wrongBroker(name);
+            case UNKNOWN -> error(Errors.INVALID_REQUEST, "Unknown resource type");
+        };
+    }
+
+    /** Every config of a resource that {@link #refusal} does not refuse; of broker "" only those that were set. */
+    List<ConfigEntry> describe(ClusterImage image, ConfigResource resource) {
+        Map<String, String> set = ConfigPlace.of(resource).in(image);
+        return resource.type() == ConfigResource.Type.BROKER && resource.name().isEmpty()
+                ? brokers.describeClusterDefaults(set)
+                : describe(image, resource, set);
+    }
+
+    /** Every config that the resource has when nothing is set on it. */
+    List<ConfigEntry> inherited(ClusterImage image, ConfigResource resource) {
+        return describe(image, resource, Map.of());
+    }
+
+    /** What is wrong with setting a key on a resource; empty when nothing is. */
+    Optional<ApiError> invalid(ConfigResource resource, String key, String value) {
+        return switch (resource.type()) {
+            case TOPIC ->
+                (RuleName.prefix(resource).isPresent() ? topics.checkRule(key, value) : topics.check(key, value))
+                        .or(() -> CleanupPolicy.checkItems(key, value))
+                        .flatMap(ResourceConfigs::invalidConfig);
+            case GROUP -> groups.check(key, value).flatMap(ResourceConfigs::invalidConfig);
+            case CLIENT_METRICS ->
+                clientMetrics
+                        .check(key, value)
+                        .flatMap(problem -> error(
+                                clientMetrics.canBeRead(key, value) ? Errors.INVALID_REQUEST : Errors.INVALID_CONFIG,
+                                problem.message()));
+            // Kafka answers so here, though the request is well formed (KAFKA-13609).
+            case BROKER ->
+                brokers.checkAlter(key, value)
+                        .or(() -> CleanupPolicy.checkItems(key, value))
+                        .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
+            default -> refusal(resource);
+        };
+    }
+
+    /**
+     * What is wrong with the configs that a change leaves on a resource, each of which is valid by itself; empty when nothing
+     * is.
+     */
+    Optional<ApiError> invalidTogether(ClusterImage image, ConfigResource resource, Map<String, String> then) {
+        DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
+        return switch (resource.type()) {
+            case TOPIC ->
+                topics.checkTogether(overrides(image, resource, then), dynamic).flatMap(ResourceConfigs::invalidConfig);
+            case BROKER ->
+                brokers.checkTogether(brokerConfigs(dynamic, resource, then))
+                        .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Whether a resource has a key by a name that nobody here knows. */
+    boolean isUnknown(ConfigResource resource, String key) {
+        return resource.type() == ConfigResource.Type.BROKER && !brokers.isKnown(key);
+    }
+
+    /** The broker's key that an unknown one was probably meant to be. */
+    Optional<String> like(String key) {
+        return brokers.like(key);
+    }
+
+    /** The levels of this broker's loggers. */
+    LoggerLevels loggers() {
+        return loggers;
+    }
+
+    private static DynamicConfigs brokerConfigs(
+            DynamicConfigs dynamic, ConfigResource resource, Map<String, String> set) {
+        return resource.name().isEmpty()
+                ? new DynamicConfigs(Map.of(), set)
+                : new DynamicConfigs(set, dynamic.cluster());
+    }
+
+    private List<ConfigEntry> describe(ClusterImage image, ConfigResource resource, Map<String, String> set) {
+        DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
+        return switch (resource.type()) {
+            case TOPIC ->
+                RuleName.prefix(resource)
+                        .map(prefix -> topics.describeRule(set, shorter(image, prefix), dynamic).stream()
+                                .map(entry -> asItApplies(image, entry))
+                                .toList())
+                        .orElseGet(() -> topics.describe(set, TopicCreator.rules(image, resource.name()), dynamic));
+            case GROUP -> groups.describe(set, dynamic);
+            case BROKER ->
+                brokers.describe(brokerConfigs(dynamic, resource, set)).stream()
+                        .map(entry -> asItApplies(image, entry))
+                        .toList();
+            case CLIENT_METRICS -> clientMetrics.describe(set);
+            case BROKER_LOGGER -> loggers.describe();
+            default -> List.of();
+        };
+    }
+
+    /** The rules whose prefixes are shorter, and those of {@code prefix}. */
+    private static List<PrefixRules.Rule> shorter(ClusterImage image, String prefix) {
+        return image.prefixRules().of(prefix).stream()
+                .filter(rule -> !rule.prefix().equals(prefix))
+                .toList();
+    }
+
+    /** What a topic or a rule has if {@code own} is set on it, with what it has by rules. */
+    private static Map<String, String> overrides(ClusterImage image, ConfigResource resource, Map<String, String> own) {
+        Map<String, String> all = new HashMap<>();
+        List<PrefixRules.Rule> rules = RuleName.prefix(resource)
+                .map(prefix -> shorter(image, prefix))
+                .orElseGet(() -> TopicCreator.rules(image, resource.name()));
+        for (int i = rules.size() - 1; i >= 0; i--) {
+            all.putAll(rules.get(i).settings());
+        }
+        all.putAll(own);
+        return all;
+    }
+
+    /** A default that follows the number of brokers is shown as what it comes to now. */
+    private static ConfigEntry asItApplies(ClusterImage image, ConfigEntry entry) {
+        return entry.isDefault() && entry.name().equals(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
+                ? entry.withDefault(Integer.toString(NewTopicDefaults.replicationFactor(image)))
+                : entry;
+    }
+
+    private static Optional<ApiError> invalidPrefix(String prefix) {
+        if (prefix.isEmpty()) {
+            return error(
+                    Errors.INVALID_REQUEST,
+                    "A rule needs a prefix: what holds for all topics is set on all brokers (BROKER \"\").");
+        }
+        return prefix.length() <= MAX_PREFIX && prefix.matches(Topic.LEGAL_CHARS + "+")
+                ? Optional.empty()
+                : error(
+                        Errors.INVALID_TOPIC_EXCEPTION,
+                        "No topic's name begins with " + prefix + ": names have up to " + MAX_PREFIX
+                                + " letters, digits, '.', '_' and '-'.");
+    }
+
+    private static Optional<ApiError> invalidTopic(String name) {
+        try {
+            Topic.validate(name);
+            return Optional.empty();
+        } catch (InvalidTopicException e) {
+            return error(Errors.INVALID_TOPIC_EXCEPTION, e.getMessage());
+        }
+    }
+
+    private Optional<ApiError> wrongBroker(String name) {
+        if (name.isEmpty() || name.equals(Integer.toString(nodeId))) {
+            return Optional.empty();
+        }
+        return error(
+                Errors.INVALID_REQUEST,
+                name.matches("-?[0-9]{1,9}")
+                        ? "Unexpected broker id, expected " + nodeId + " or empty string, but received " + name
+                        : "Node id must be an integer, but it is: " + name);
+    }
+
+    private static Optional<ApiError> invalidConfig(ConfigProblem problem) {
+        return error(Errors.INVALID_CONFIG, problem.message());
+    }
+
+    private static Optional<ApiError> error(Errors error, String message) {
+        return Optional.of(new ApiError(error, message));
+    }
+}

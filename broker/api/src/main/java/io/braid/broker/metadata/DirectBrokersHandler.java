@@ -1,0 +1,47 @@
+package io.braid.broker.metadata;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.config.Listener;
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.ListenerKeys;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.watch.MetadataWatchRequest;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** DirectBrokers: where clients of a gateway may try to reach the brokers themselves. Thread-safe. */
+public final class DirectBrokersHandler implements ApiHandler {
+    private final MetadataSource metadata;
+    private final WatchAnswers answers;
+    private final Map<String, String> direct;
+
+    /** @param direct by the name of a gateway that of the listener whose addresses are told */
+    public DirectBrokersHandler(MetadataSource metadata, Authorizer authorizer, Map<String, String> direct) {
+        this.metadata = metadata;
+        this.answers = new WatchAnswers(authorizer);
+        this.direct = Map.copyOf(direct);
+    }
+
+    /** As the node's listeners are configured. */
+    public static Map<String, String> listeners(NodeConfig config) {
+        return config.listeners().clients().stream()
+                .collect(Collectors.toMap(Listener::name, listener -> ListenerConfig.of(config.values(), listener)
+                        .get(ListenerKeys.DIRECT)
+                        .toUpperCase(Locale.ROOT)));
+    }
+
+    @Override
+    public void handle(RequestContext ctx) {
+        Caller caller = new Caller(
+                ctx.principal(), direct.getOrDefault(ctx.listener(), ""), ctx.remoteAddress(), ctx.clientId());
+        MetadataWatchRequest all = new MetadataWatchRequest(MetadataWatchRequest.FROM_NOTHING, 0, List.of(), List.of());
+        ctx.reply(answers.answer(caller, metadata.image(), all, Optional.empty()));
+    }
+}

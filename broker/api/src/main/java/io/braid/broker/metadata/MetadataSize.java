@@ -1,0 +1,45 @@
+package io.braid.broker.metadata;
+
+import io.braid.image.TopicImage;
+import java.util.List;
+
+/** Decides which topics of a Metadata response are described with their partitions. Stateless. */
+final class MetadataSize {
+    /** The fields of a topic besides its name and partitions, in the largest version. */
+    private static final int TOPIC_BYTES = 29;
+
+    private MetadataSize() {}
+
+    /**
+     * Returns the largest partition count up to which topics fit into the response; wider topics get an error instead of partitions. The
+     * widest topics are omitted first, by powers of two, so the result does not depend on the order of the topics.
+     *
+     * @return -1 if not even the names fit
+     */
+    static int maxPartitions(List<TopicImage> topics, ListenerView view, short version, long maxBytes) {
+        long[] bytesByWidth = new long[Integer.SIZE];
+        long total = 0;
+        for (TopicImage topic : topics) {
+            total += TOPIC_BYTES + topic.name().length();
+            int replicas = view.shard(topic.shardOf(0)).replicas().size();
+            bytesByWidth[Integer.SIZE - Integer.numberOfLeadingZeros(topic.partitionCount())] +=
+                    (long) topic.partitionCount() * partitionBytes(version, replicas);
+        }
+        if (total > maxBytes) {
+            return -1;
+        }
+        for (int bits = 1; bits < bytesByWidth.length; bits++) {
+            total += bytesByWidth[bits];
+            if (total > maxBytes) {
+                return (1 << (bits - 1)) - 1;
+            }
+        }
+        return Integer.MAX_VALUE;
+    }
+
+    /** Each replica appears twice: in the replicas, and in the in-sync or the offline replicas. */
+    private static int partitionBytes(short version, int replicas) {
+        int fixed = version >= 9 || version < 5 ? 18 : version < 7 ? 22 : 26;
+        return fixed + 2 * Integer.BYTES * replicas;
+    }
+}

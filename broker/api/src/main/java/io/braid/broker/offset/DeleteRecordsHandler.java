@@ -1,0 +1,125 @@
+package io.braid.broker.offset;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.config.TopicSettings;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.Deadline;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * DeleteRecords (versions 0 to 2): moves the log start of partitions; -1 means up to the high watermark. Answered once the
+ * entries that do it are committed, or the client's time is over.
+ *
+ * <p>The cluster's own topics keep their records, whose loss would be that of committed offsets, and so do topics that are only
+ * compacted: the last record of each key is their point. Thread-safe.
+ */
+public final class DeleteRecordsHandler
+        implements AnsweringHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
+    private static final long HIGH_WATERMARK = -1;
+
+    private final PartitionLookup lookup;
+    private final BiFunction<ClusterImage, TopicImage, TopicSettings> settings;
+
+    /** @param settings the effective settings of a topic */
+    public DeleteRecordsHandler(PartitionLookup lookup, BiFunction<ClusterImage, TopicImage, TopicSettings> settings) {
+        this.lookup = lookup;
+        this.settings = settings;
+    }
+
+    /** What became of one partition. */
+    private record Outcome(Errors error, long lowWatermark) {
+        static Outcome refused(Errors error) {
+            return new Outcome(error, -1);
+        }
+    }
+
+    @Override
+    public CompletableFuture<DeleteRecordsResponseData> answer(
+            Caller caller, short version, DeleteRecordsRequestData request) {
+        List<PartitionLookup.Asked<Long>> asked = new ArrayList<>();
+        for (DeleteRecordsRequestData.DeleteRecordsTopic topic : request.topics()) {
+            for (DeleteRecordsRequestData.DeleteRecordsPartition p : topic.partitions()) {
+                asked.add(new PartitionLookup.Asked<>(topic.name(), p.partitionIndex(), -1, p.offset()));
+            }
+        }
+        lookup.locate(asked, caller, AclOperation.DELETE);
+        List<CompletableFuture<Outcome>> outcomes =
+                asked.stream().map(this::delete).toList();
+        CompletableFuture<Void> all = CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new));
+        return Deadline.within(request.timeoutMs(), all).handle((done, late) -> response(asked, outcomes));
+    }
+
+    private CompletableFuture<Outcome> delete(PartitionLookup.Asked<Long> partition) {
+        Errors refusal = partition.error == Errors.NONE ? refusal(partition) : partition.error;
+        if (refusal != Errors.NONE) {
+            return CompletableFuture.completedFuture(Outcome.refused(refusal));
+        }
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        lookup.shards()
+                .moveLogStart(
+                        partition.shardId,
+                        partition.topicId,
+                        partition.partition,
+                        partition.request,
+                        (error, logStart) -> outcome.complete(new Outcome(error, logStart)));
+        return outcome;
+    }
+
+    private Errors refusal(PartitionLookup.Asked<Long> partition) {
+        ClusterImage image = lookup.image();
+        TopicImage topic = image.topic(partition.topicId).orElse(null);
+        if (topic == null) {
+            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        }
+        if (topic.internal() || topic.isView()) {
+            return Errors.INVALID_TOPIC_EXCEPTION;
+        }
+        TopicSettings effective = settings.apply(image, topic);
+        if (effective.compact() && !effective.delete()) {
+            return Errors.POLICY_VIOLATION;
+        }
+        return partition.request < HIGH_WATERMARK ? Errors.OFFSET_OUT_OF_RANGE : Errors.NONE;
+    }
+
+    @Override
+    public DeleteRecordsResponseData failure(short version, DeleteRecordsRequestData request, Errors error) {
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+        request.topics().forEach(topic -> topic.partitions()
+                .forEach(p -> add(response, topic.name(), p.partitionIndex(), Outcome.refused(error))));
+        return response;
+    }
+
+    private static DeleteRecordsResponseData response(
+            List<PartitionLookup.Asked<Long>> asked, List<CompletableFuture<Outcome>> outcomes) {
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+        for (int i = 0; i < asked.size(); i++) {
+            Outcome outcome = outcomes.get(i).getNow(Outcome.refused(Errors.REQUEST_TIMED_OUT));
+            add(response, asked.get(i).topic, asked.get(i).partition, outcome);
+        }
+        return response;
+    }
+
+    private static void add(DeleteRecordsResponseData response, String name, int partition, Outcome outcome) {
+        DeleteRecordsTopicResult topic = response.topics().find(name);
+        if (topic == null) {
+            topic = new DeleteRecordsTopicResult().setName(name);
+            response.topics().add(topic);
+        }
+        topic.partitions()
+                .add(new DeleteRecordsPartitionResult()
+                        .setPartitionIndex(partition)
+                        .setLowWatermark(outcome.lowWatermark())
+                        .setErrorCode(outcome.error().code()));
+    }
+}

@@ -1,0 +1,84 @@
+package io.braid.broker.offset;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
+import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * DescribeProducers: the idempotent producers that partitions know (KIP-664), as any of their replicas has them. The shard's thread only
+ * takes a snapshot; a reader thread goes through it. Thread-safe.
+ */
+public final class DescribeProducersHandler
+        implements AnsweringHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
+    private static final int NO_EPOCH = -1;
+
+    private final PartitionLookup lookup;
+
+    public DescribeProducersHandler(PartitionLookup lookup) {
+        this.lookup = lookup;
+    }
+
+    @Override
+    public CompletableFuture<DescribeProducersResponseData> answer(
+            Caller caller, short version, DescribeProducersRequestData request) {
+        List<PartitionLookup.Asked<String>> asked = new ArrayList<>();
+        request.topics().forEach(topic -> {
+            String invalid = whyInvalid(topic.name());
+            topic.partitionIndexes()
+                    .forEach(p -> asked.add(new PartitionLookup.Asked<>(topic.name(), p, NO_EPOCH, invalid)));
+        });
+        Map<PartitionLookup.Asked<String>, ProducerDescriptions.Known> producers = new ConcurrentHashMap<>();
+        CompletableFuture<DescribeProducersResponseData> answer = new CompletableFuture<>();
+        lookup.look(
+                asked,
+                caller,
+                AclOperation.READ,
+                (snapshots, a) -> {
+                    a.snapshot = snapshots.readable(a.topicId, a.partition, NO_EPOCH, null);
+                    snapshots.producers(a.topicId, a.partition).ifPresent(known -> producers.put(a, known::newest));
+                },
+                () -> answer.completeAsync(() -> response(request, new ProducerDescriptions(asked, producers)), HERE));
+        return answer;
+    }
+
+    /** Why no topic can have this name; empty when one can. */
+    private static String whyInvalid(String topic) {
+        try {
+            Topic.validate(topic);
+            return "";
+        } catch (InvalidTopicException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** @param partitions called for each partition in the order of the request */
+    private static DescribeProducersResponseData response(
+            DescribeProducersRequestData request, IntFunction<PartitionResponse> partitions) {
+        DescribeProducersResponseData response = new DescribeProducersResponseData();
+        for (TopicRequest topic : request.topics()) {
+            TopicResponse one = new TopicResponse().setName(topic.name());
+            topic.partitionIndexes().forEach(p -> one.partitions().add(partitions.apply(p)));
+            response.topics().add(one);
+        }
+        return response;
+    }
+
+    @Override
+    public DescribeProducersResponseData failure(short version, DescribeProducersRequestData request, Errors error) {
+        return response(request, partition -> ProducerDescriptions.failed(partition, error, error.message()));
+    }
+}

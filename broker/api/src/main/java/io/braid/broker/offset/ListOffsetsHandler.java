@@ -1,0 +1,207 @@
+package io.braid.broker.offset;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.view.ViewedLog;
+import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.read.OffsetAndTimestamp;
+import io.braid.log.read.ReadableRecords;
+import io.braid.protocol.ViewQuery;
+import io.braid.protocol.network.RequestContext;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * ListOffsets (versions 1 to 11): earliest, latest, by timestamp, of the largest timestamp (KIP-734), and the variants of
+ * tiered storage (KIP-405, KIP-1005), of which there is none: all data is local. Thread-safe.
+ */
+public final class ListOffsetsHandler implements ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
+
+    private static final long LATEST = -1;
+    private static final long EARLIEST = -2;
+    private static final long MAX_TIMESTAMP = -3;
+    private static final long EARLIEST_LOCAL = -4;
+    private static final long LATEST_TIERED = -5;
+    private static final long EARLIEST_PENDING_UPLOAD = -6;
+
+    private static final byte READ_COMMITTED = 1;
+    private static final int NO_EPOCH = -1;
+    private static final short FIRST_VERSION_WITH_EPOCH = 4;
+    private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
+
+    private record Wanted(long timestamp, Optional<ViewQuery> query) {}
+
+    private final PartitionLookup lookup;
+
+    public ListOffsetsHandler(PartitionLookup lookup) {
+        this.lookup = lookup;
+    }
+
+    @Override
+    public void handle(RequestContext ctx) {
+        ListOffsetsRequestData request = (ListOffsetsRequestData) ctx.body();
+        List<PartitionLookup.Asked<Wanted>> asked = requestedPartitions(request, ctx.apiVersion());
+        List<PartitionLookup.Asked<Wanted>> sound =
+                asked.stream().filter(a -> a.error == Errors.NONE).toList();
+        lookup.look(
+                sound,
+                Caller.of(ctx),
+                AclOperation.DESCRIBE,
+                ctx.confined(
+                        () -> ctx.reply(answer(asked, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion()))));
+    }
+
+    /** Returns one entry per partition, with an error if the request repeats the partition or its timestamp is unsupported. */
+    private static List<PartitionLookup.Asked<Wanted>> requestedPartitions(
+            ListOffsetsRequestData request, short version) {
+        Map<TopicPartition, PartitionLookup.Asked<Wanted>> requested = new LinkedHashMap<>();
+        for (ListOffsetsRequestData.ListOffsetsTopic topic : request.topics()) {
+            for (ListOffsetsRequestData.ListOffsetsPartition p : topic.partitions()) {
+                PartitionLookup.Asked<Wanted> one = new PartitionLookup.Asked<>(
+                        topic.name(),
+                        p.partitionIndex(),
+                        p.currentLeaderEpoch(),
+                        new Wanted(p.timestamp(), ViewQuery.of(p)));
+                if (requested.put(new TopicPartition(topic.name(), p.partitionIndex()), one) != null) {
+                    one.error = Errors.INVALID_REQUEST;
+                } else if (p.timestamp() < lowestTimestamp(version)) {
+                    one.error = Errors.UNSUPPORTED_VERSION;
+                }
+            }
+        }
+        return List.copyOf(requested.values());
+    }
+
+    /** Special timestamps count down, so a version supports every timestamp from this one upward. */
+    private static long lowestTimestamp(short version) {
+        if (version >= 11) {
+            return EARLIEST_PENDING_UPLOAD;
+        }
+        return switch (version) {
+            case 9, 10 -> LATEST_TIERED;
+            case 8 -> EARLIEST_LOCAL;
+            case 7 -> MAX_TIMESTAMP;
+            default -> EARLIEST;
+        };
+    }
+
+    /** Whether it asks for what only tiered storage has: data that was uploaded, or waits to be. */
+    private static boolean isTiered(long timestamp) {
+        return timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD;
+    }
+
+    private static ListOffsetsResponseData answer(
+            List<PartitionLookup.Asked<Wanted>> asked, boolean committed, short version) {
+        ListOffsetsResponseData response = new ListOffsetsResponseData();
+        ListOffsetsResponseData.ListOffsetsTopicResponse topic = null;
+        for (PartitionLookup.Asked<Wanted> a : asked) {
+            if (topic == null || !topic.name().equals(a.topic)) {
+                topic = new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(a.topic);
+                response.topics().add(topic);
+            }
+            topic.partitions().add(partition(a, committed, version));
+        }
+        return response;
+    }
+
+    private static ListOffsetsResponseData.ListOffsetsPartitionResponse partition(
+            PartitionLookup.Asked<Wanted> a, boolean committed, short version) {
+        ListOffsetsResponseData.ListOffsetsPartitionResponse response =
+                new ListOffsetsResponseData.ListOffsetsPartitionResponse();
+        OffsetAndTimestamp found = UNKNOWN;
+        if (a.error == Errors.NONE) {
+            try {
+                found = find(a, committed);
+                if (found.equals(UNKNOWN) && !a.snapshot.settled() && !isTiered(a.request.timestamp())) {
+                    a.error = Errors.OFFSET_NOT_AVAILABLE; // it may be among what is not known to be committed yet
+                } else if (a.request.timestamp() == LATEST
+                        && a.request.query().isPresent()
+                        && a.snapshot.view().orElse(null) instanceof ViewedLog log) {
+                    long offset = query(log, a.request.query().get(), found.offset(), committed, response);
+                    found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
+                }
+            } catch (SegmentGoneException e) {
+                a.error = Errors.OFFSET_NOT_AVAILABLE; // retention was faster; the client asks again
+            } catch (IOException e) {
+                LOG.error("event=offset_lookup_failed topic={} partition={}", a.topic, a.partition, e);
+                a.error = Errors.KAFKA_STORAGE_ERROR;
+            }
+        }
+        return response.setPartitionIndex(a.partition)
+                .setErrorCode(a.error.code())
+                .setOffset(found.offset())
+                .setTimestamp(found.timestampMs())
+                .setLeaderEpoch(version >= FIRST_VERSION_WITH_EPOCH ? found.leaderEpoch() : NO_EPOCH);
+    }
+
+    /** Adds the number of records to the response, and returns the offset to report. */
+    private static long query(
+            ViewedLog log,
+            ViewQuery query,
+            long end,
+            boolean committed,
+            ListOffsetsResponseData.ListOffsetsPartitionResponse response)
+            throws IOException {
+        if (query.kind() == ViewQuery.Kind.COUNT) {
+            ViewQuery.addRecords(response, log.count(query.offset(), end));
+            return end;
+        }
+        ViewedLog.Shifted shifted = log.shift(query.offset(), query.records(), end, committed);
+        ViewQuery.addRecords(response, shifted.records());
+        return shifted.offset();
+    }
+
+    private static OffsetAndTimestamp find(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
+        long what = a.request.timestamp();
+        if (what == LATEST) {
+            // A new leader may not know yet what clients have seen (KIP-207).
+            return !a.snapshot.settled()
+                    ? UNKNOWN
+                    : new OffsetAndTimestamp(end(a, committed), -1, a.snapshot.leaderEpoch());
+        }
+        if (what == EARLIEST || what == EARLIEST_LOCAL) {
+            // What moved the log start may be in the log of a new leader and not be committed: it may still be taken
+            // back.
+            return !a.snapshot.settled()
+                    ? UNKNOWN
+                    : new OffsetAndTimestamp(a.snapshot.logStartOffset(), -1, epochAtStart(a));
+        }
+        if (isTiered(what) || a.snapshot.view().isEmpty()) {
+            return UNKNOWN;
+        }
+        ReadableRecords view = a.snapshot.view().get();
+        long end = end(a, committed);
+        Optional<OffsetAndTimestamp> found =
+                what == MAX_TIMESTAMP ? view.maxTimestamp(end) : view.offsetForTimestamp(what, end);
+        return found.orElse(UNKNOWN);
+    }
+
+    private static long end(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
+        if (committed) {
+            return a.snapshot.stableOffset();
+        }
+        long highWatermark = a.snapshot.highWatermark();
+        return a.snapshot.view().orElse(null) instanceof ViewedLog log
+                ? log.highWatermark(highWatermark)
+                : highWatermark;
+    }
+
+    private static int epochAtStart(PartitionLookup.Asked<Wanted> a) throws IOException {
+        if (a.snapshot.view().isEmpty()) {
+            return a.snapshot.leaderEpoch();
+        }
+        int epoch = a.snapshot.view().get().leaderEpochAt(a.snapshot.logStartOffset());
+        return epoch >= 0 ? epoch : a.snapshot.leaderEpoch();
+    }
+}

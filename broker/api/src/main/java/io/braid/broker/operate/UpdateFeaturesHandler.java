@@ -1,0 +1,137 @@
+package io.braid.broker.operate;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.Deadline;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.TransactionVersion;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.MetadataVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * UpdateFeatures (KIP-584, KIP-1022). There are two features: {@code metadata.version}, which only rises, and {@code
+ * transaction.version}. All updates of a request are checked before one is made, and an error is that of the request: single features have results only when all succeed.
+ */
+public final class UpdateFeaturesHandler
+        implements AnsweringHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
+    /** From here on a request may only be validated, and the answer has no results of single features. */
+    private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+
+    public UpdateFeaturesHandler(MetadataSource metadata, Authorizer authorizer) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<UpdateFeaturesResponseData> answer(
+            Caller caller, short version, UpdateFeaturesRequestData request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        if (request.featureUpdates().isEmpty()) {
+            return CompletableFuture.completedFuture(response(version, request, Errors.NONE, ""));
+        }
+        for (FeatureUpdateKey update : request.featureUpdates()) {
+            String problem = problem(update);
+            if (!problem.isEmpty()) {
+                return CompletableFuture.completedFuture(
+                        response(version, request, Errors.INVALID_UPDATE_VERSION, problem));
+            }
+        }
+        List<Command> commands = commands(request);
+        CompletableFuture<CommandResult> done = metadata.submit(commands.get(0));
+        for (Command next : commands.subList(1, commands.size())) {
+            done = done.thenCompose(
+                    before -> before.ok() ? metadata.submit(next) : CompletableFuture.completedFuture(before));
+        }
+        return Deadline.within(request.timeoutMs(), done)
+                .thenApply(result -> response(version, request, errorOf(result), result.message()));
+    }
+
+    /** That which may be refused comes first. */
+    private static List<Command> commands(UpdateFeaturesRequestData request) {
+        List<Command> commands = new ArrayList<>();
+        for (FeatureUpdateKey update : request.featureUpdates()) {
+            if (update.feature().equals(MetadataVersion.FEATURE)) {
+                commands.add(0, new Command.RaiseMetadataVersion(update.maxVersionLevel(), request.validateOnly()));
+            } else {
+                commands.add(TransactionVersion.set(update.maxVersionLevel(), request.validateOnly()));
+            }
+        }
+        return commands;
+    }
+
+    /** What is wrong with an update as such; "" when nothing is. */
+    private String problem(FeatureUpdateKey update) {
+        boolean ofTransactions = update.feature().equals(TransactionVersion.FEATURE);
+        if (!ofTransactions && !update.feature().equals(MetadataVersion.FEATURE)) {
+            return "there is no feature " + update.feature() + ", only " + MetadataVersion.FEATURE + " and "
+                    + TransactionVersion.FEATURE;
+        }
+        FeatureUpdate.UpgradeType type = FeatureUpdate.UpgradeType.fromCode(update.upgradeType());
+        if (type == FeatureUpdate.UpgradeType.UNKNOWN) {
+            return "there is no upgrade type " + update.upgradeType();
+        }
+        if (ofTransactions) {
+            return transactionProblem(update.maxVersionLevel(), type);
+        }
+        return type != FeatureUpdate.UpgradeType.UPGRADE
+                        && update.maxVersionLevel() > metadata.image().metadataVersion()
+                ? "a downgrade does not raise " + MetadataVersion.FEATURE
+                : "";
+    }
+
+    private String transactionProblem(short level, FeatureUpdate.UpgradeType type) {
+        if (level < 0 || level > TransactionVersion.LATEST) {
+            return TransactionVersion.FEATURE + " is 0 to " + TransactionVersion.LATEST;
+        }
+        if (metadata.image().metadataVersion() < MetadataVersion.TRANSACTIONS) {
+            return TransactionVersion.FEATURE + " needs " + MetadataVersion.FEATURE + " "
+                    + MetadataVersion.TRANSACTIONS;
+        }
+        int rise = level - TransactionVersion.of(metadata.image());
+        boolean upgrade = type == FeatureUpdate.UpgradeType.UPGRADE;
+        return (rise < 0 && upgrade) || (rise > 0 && !upgrade)
+                ? "that is " + (upgrade ? "a downgrade" : "an upgrade") + " of " + TransactionVersion.FEATURE
+                : "";
+    }
+
+    /** Kafka refuses every level that cannot be had with one error. */
+    private static Errors errorOf(CommandResult result) {
+        return result.error() == Errors.FEATURE_UPDATE_FAILED ? Errors.INVALID_UPDATE_VERSION : result.error();
+    }
+
+    @Override
+    public UpdateFeaturesResponseData failure(short version, UpdateFeaturesRequestData request, Errors error) {
+        return response(version, request, error, error.message());
+    }
+
+    private static UpdateFeaturesResponseData response(
+            short version, UpdateFeaturesRequestData request, Errors error, String message) {
+        UpdateFeaturesResponseData response = new UpdateFeaturesResponseData()
+                .setErrorCode(error.code())
+                .setErrorMessage(error == Errors.NONE ? null : message);
+        if (version < FIRST_VERSION_WITHOUT_RESULTS && error == Errors.NONE) {
+            request.featureUpdates().forEach(update -> response.results()
+                    .add(new UpdatableFeatureResult()
+                            .setFeature(update.feature())
+                            .setErrorMessage(null)));
+        }
+        return response;
+    }
+}

@@ -1,0 +1,361 @@
+package io.braid.broker.produce;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.PartitionLeaderHints;
+import io.braid.broker.handler.ResponseBudget;
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.shard.AppendTask;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SteadyClock;
+import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.replica.MetadataFence;
+import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.AppendCondition;
+import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.network.RequestContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Produce (versions 3 to 13; 0 to 2 are listed and refused, KAFKA-18659): checks batches, hands them to their shards, and
+ * answers when the asked-for acknowledgement is there.
+ *
+ * <p>Thread-safe. A request's batches are views of its frame, which it keeps until it is answered.
+ */
+public final class ProduceHandler implements ApiHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
+    private static final short FIRST_VERSION_WITH_BATCHES = 3;
+    private static final short FIRST_VERSION_WITH_ZSTD = 7;
+    /** Partitions join a transaction by being written to (KIP-890). */
+    private static final short FIRST_VERSION_WITHOUT_ANNOUNCEMENT = 12;
+
+    private static final short FIRST_VERSION_WITH_IDS = 13;
+    private static final short FIRST_FLEXIBLE_VERSION = 9;
+    private static final short FIRST_VERSION_WITH_HINTS = 10;
+    private static final short ACKS_ALL = -1;
+
+    /** The estimated heap of a rejected record in the response, with its message. */
+    private static final long BAD_RECORD_BYTES = 256;
+
+    private final Shards shards;
+    private final Supplier<ClusterImage> image;
+    private final TopicRules rules;
+    private final Authorizer authorizer;
+    private final Executor checkers;
+    private final LongSupplier clockMs;
+    private final TrafficListener traffic;
+    private final ResponseBudget responses;
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    /**
+     * @param image    the newest cluster image
+     * @param checkers runs checks that must unpack batches; bounded
+     * @param clockMs  wall-clock milliseconds
+     */
+    public ProduceHandler(
+            Shards shards,
+            Supplier<ClusterImage> image,
+            TopicRules rules,
+            Authorizer authorizer,
+            Executor checkers,
+            LongSupplier clockMs,
+            TrafficListener traffic,
+            ResponseBudget responses) {
+        this.responses = responses;
+        this.shards = shards;
+        this.image = image;
+        this.rules = rules;
+        this.authorizer = authorizer;
+        this.checkers = checkers;
+        this.clockMs = clockMs;
+        this.traffic = traffic;
+    }
+
+    /** Requests whose shards have not all answered; any thread. */
+    public int waiting() {
+        return waiting.get();
+    }
+
+    @Override
+    public void handle(RequestContext ctx) {
+        ProduceRequestData request = (ProduceRequestData) ctx.body();
+        List<TopicProduce> topics = new ArrayList<>(request.topicData().size());
+        boolean mustUnpack = false;
+        Errors refusedAsAWhole = refusal(ctx, request);
+        ClusterImage now = image.get();
+        for (ProduceRequestData.TopicProduceData sent : request.topicData()) {
+            TopicProduce topic = route(ctx, now, sent, refusedAsAWhole);
+            topics.add(topic);
+            for (PartitionProduce p : topic.partitions()) {
+                mustUnpack |= p.mustUnpack();
+            }
+        }
+        boolean allAcks = request.acks() == ACKS_ALL;
+        Optional<CheckingQueue> queue = ctx.connection().get(CheckingQueue.class);
+        if (!mustUnpack && (queue.isEmpty() || queue.get().idle())) {
+            check(ctx, topics, allAcks);
+            append(ctx, now, topics, allAcks);
+            return;
+        }
+        CheckingQueue checking = queue.orElseGet(() -> {
+            CheckingQueue made = new CheckingQueue(ctx.connection().eventLoop(), checkers);
+            ctx.connection().put(made);
+            return made;
+        });
+        checking.check(() -> check(ctx, topics, allAcks), ctx.confined(() -> append(ctx, now, topics, allAcks)), e -> {
+            LOG.error("event=produce_check_failed {}", ctx.connection(), e);
+            topics.forEach(t -> t.partitions().forEach(p -> p.refuse(Errors.UNKNOWN_SERVER_ERROR, null)));
+            answer(ctx, topics);
+        });
+    }
+
+    /** One topic of a request. */
+    private record TopicProduce(Uuid id, String name, List<PartitionProduce> partitions) {}
+
+    // ---- routing
+
+    private Errors refusal(RequestContext ctx, ProduceRequestData request) {
+        if (ctx.apiVersion() < FIRST_VERSION_WITH_BATCHES) {
+            return Errors.UNSUPPORTED_VERSION;
+        }
+        if (request.acks() < ACKS_ALL || request.acks() > 1) {
+            return Errors.INVALID_REQUIRED_ACKS;
+        }
+        String id = request.transactionalId();
+        return id == null || authorizer.allows(Caller.of(ctx), AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)
+                ? Errors.NONE
+                : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    }
+
+    private TopicProduce route(
+            RequestContext ctx, ClusterImage now, ProduceRequestData.TopicProduceData sent, Errors refusedAsAWhole) {
+        boolean byId = ctx.apiVersion() >= FIRST_VERSION_WITH_IDS;
+        Optional<TopicImage> topic = byId ? now.topic(sent.topicId()) : now.topic(sent.name());
+        String name = topic.map(TopicImage::name).orElse(sent.name());
+        Errors error = refusedAsAWhole;
+        String message = null;
+        // Who may not write to a name does not learn whether there is such a topic.
+        boolean named = topic.isPresent() || !byId;
+        if (error == Errors.NONE && named && !authorizer.allowsOnTopic(Caller.of(ctx), AclOperation.WRITE, name)) {
+            error = Errors.TOPIC_AUTHORIZATION_FAILED;
+        } else if (error == Errors.NONE && topic.isEmpty()) {
+            error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        } else if (error == Errors.NONE && topic.get().internal()) {
+            error = Errors.INVALID_TOPIC_EXCEPTION;
+            message = "clients may not write to the internal topic " + name;
+        } else if (error == Errors.NONE && topic.get().isView()) {
+            error = Errors.INVALID_TOPIC_EXCEPTION;
+            message = name + " is a view, which only shows topics that begin with "
+                    + topic.get().viewOf() + ": write to those";
+        }
+        if (error == Errors.NONE) {
+            message = rules.refusal(now, topic.get()).orElse(null);
+            error = message == null ? Errors.NONE : Errors.POLICY_VIOLATION;
+        }
+        TopicRules.Settings settings = error == Errors.NONE ? rules.of(now, topic.get()) : null;
+        Uuid id = topic.map(TopicImage::id).orElse(sent.topicId());
+        List<PartitionProduce> partitions = new ArrayList<>(sent.partitionData().size());
+        for (ProduceRequestData.PartitionProduceData data : sent.partitionData()) {
+            PartitionProduce p = new PartitionProduce(data, ctx.isForwarded());
+            if (error != Errors.NONE) {
+                p.refuse(error, message);
+            } else if (data.index() < 0 || data.index() >= topic.get().partitionCount()) {
+                p.refuse(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
+            } else {
+                p.goesTo(id, topic.get().shardOf(data.index()), settings);
+            }
+            partitions.add(p);
+        }
+        return new TopicProduce(id, sent.name(), partitions);
+    }
+
+    private void check(RequestContext ctx, List<TopicProduce> topics, boolean allAcks) {
+        long nowMs = clockMs.getAsLong();
+        boolean zstd = ctx.apiVersion() >= FIRST_VERSION_WITH_ZSTD;
+        boolean announced = ctx.apiVersion() < FIRST_VERSION_WITHOUT_ANNOUNCEMENT;
+        String transactionalId = ((ProduceRequestData) ctx.body()).transactionalId();
+        for (TopicProduce topic : topics) {
+            for (PartitionProduce p : topic.partitions()) {
+                p.check(allAcks, zstd, transactionalId, announced, nowMs);
+                int badRecords = p.badRecords().size();
+                if (badRecords > 1 && !ResponseMemory.attach(ctx, responses).tryCharge(badRecords * BAD_RECORD_BYTES)) {
+                    p.keepFirstBadRecord();
+                }
+            }
+        }
+    }
+
+    // ---- appending
+
+    private void append(RequestContext ctx, ClusterImage validated, List<TopicProduce> topics, boolean allAcks) {
+        Map<Integer, List<PartitionAppend>> byShard = new LinkedHashMap<>();
+        for (TopicProduce topic : topics) {
+            for (PartitionProduce p : topic.partitions()) {
+                if (p.append() != null) {
+                    byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>())
+                            .add(p.append());
+                }
+            }
+        }
+        List<TransactionalWriter> writers = topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(p -> p.writer().stream())
+                .distinct()
+                .toList();
+        if (writers.size() > 1) {
+            byShard.values()
+                    .forEach(appends -> appends.forEach(append -> append.fail(
+                            Errors.INVALID_PRODUCER_ID_MAPPING, "transactional batches of more than one producer")));
+            byShard.clear();
+        }
+        if (byShard.isEmpty()) {
+            answer(ctx, topics);
+            return;
+        }
+        Optional<TransactionalWriter> writer = writers.stream().findFirst();
+        waiting.incrementAndGet();
+        AtomicInteger left = new AtomicInteger(byShard.size());
+        Runnable onDone = () -> {
+            if (left.decrementAndGet() == 0) {
+                waiting.decrementAndGet();
+                answer(ctx, topics);
+            }
+        };
+        long deadlineMs = SteadyClock.SYSTEM.nowMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
+        byShard.forEach((shard, appends) -> {
+            MetadataFence fence = MetadataFence.of(validated, shard, image);
+            appends.forEach(append -> append.fencedBy(fence).within(shards.partitionBudget()));
+            shards.append(shard, new AppendTask(appends, allAcks, deadlineMs, writer, onDone));
+        });
+    }
+
+    private void count(List<TopicProduce> topics) {
+        for (TopicProduce topic : topics) {
+            for (PartitionProduce p : topic.partitions()) {
+                if (p.error() == Errors.NONE) {
+                    traffic.produced(topic.id(), p.partition(), p.shardId(), p.sizeBytes());
+                } else {
+                    traffic.refused(ApiKeys.PRODUCE, p.error());
+                }
+            }
+        }
+    }
+
+    // ---- answering
+
+    private void answer(RequestContext ctx, List<TopicProduce> topics) {
+        count(topics);
+        if (isCutOff(topics)) {
+            // Told in an answer, clients would ask this broker, which is idle, who leads, and it does not know.
+            ctx.close("this broker is cut off from the cluster");
+            return;
+        }
+        if (((ProduceRequestData) ctx.body()).acks() == 0) {
+            answerWithoutAcks(ctx, topics);
+            return;
+        }
+        ProduceResponseData response = new ProduceResponseData();
+        boolean byId = ctx.apiVersion() >= FIRST_VERSION_WITH_IDS;
+        for (TopicProduce topic : topics) {
+            ProduceResponseData.TopicProduceResponse answered = new ProduceResponseData.TopicProduceResponse();
+            if (byId) {
+                answered.setTopicId(topic.id());
+            } else {
+                answered.setName(topic.name());
+            }
+            for (PartitionProduce p : topic.partitions()) {
+                answered.partitionResponses().add(partition(ctx, response, p));
+            }
+            response.responses().add(answered);
+        }
+        if (ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION) {
+            MetadataVersionTag.add(response, image.get().version());
+        }
+        ctx.reply(response);
+    }
+
+    private static boolean isCutOff(List<TopicProduce> topics) {
+        for (TopicProduce topic : topics) {
+            for (PartitionProduce p : topic.partitions()) {
+                if (p.error() == Errors.NETWORK_EXCEPTION) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The producer hears nothing; as Kafka does, an error closes its connection so that it notices. */
+    private static void answerWithoutAcks(RequestContext ctx, List<TopicProduce> topics) {
+        for (TopicProduce topic : topics) {
+            for (PartitionProduce p : topic.partitions()) {
+                if (p.error() != Errors.NONE) {
+                    ctx.close("produce with acks=0 failed: topic=" + topic.name() + " partition=" + p.partition()
+                            + " error=" + p.error());
+                    return;
+                }
+            }
+        }
+        ctx.replyNothing();
+    }
+
+    private ProduceResponseData.PartitionProduceResponse partition(
+            RequestContext ctx, ProduceResponseData response, PartitionProduce p) {
+        ProduceResponseData.PartitionProduceResponse answer = new ProduceResponseData.PartitionProduceResponse()
+                .setIndex(p.partition())
+                .setErrorCode(p.error().code())
+                .setBaseOffset(-1)
+                .setLogAppendTimeMs(-1)
+                .setLogStartOffset(p.logStartOffset());
+        if (p.error() == Errors.NONE) {
+            answer.setBaseOffset(p.append().baseOffset())
+                    .setLogAppendTimeMs(p.append().logAppendTimeMs());
+        } else {
+            answer.setErrorMessage(p.message());
+            if (p.append() != null && p.append().end() >= 0 && ctx.apiVersion() >= AppendCondition.FIRST_VERSION) {
+                AppendCondition.tellEnd(answer, p.append().end());
+            }
+            for (CheckedBatch.BadRecord bad : p.badRecords()) {
+                answer.recordErrors()
+                        .add(new ProduceResponseData.BatchIndexAndErrorMessage()
+                                .setBatchIndex(bad.index())
+                                .setBatchIndexErrorMessage(bad.message()));
+            }
+        }
+        if (ctx.apiVersion() >= FIRST_VERSION_WITH_HINTS && PartitionLeaderHints.isStale(p.error())) {
+            PartitionLeaderHints.of(image.get(), p.shardId(), ctx.listener()).ifPresent(hint -> {
+                answer.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
+                if (response.nodeEndpoints().find(hint.leaderId()) == null) {
+                    response.nodeEndpoints()
+                            .add(new ProduceResponseData.NodeEndpoint()
+                                    .setNodeId(hint.leaderId())
+                                    .setHost(hint.host())
+                                    .setPort(hint.port())
+                                    .setRack(hint.rack()));
+                }
+            });
+        }
+        return answer;
+    }
+}

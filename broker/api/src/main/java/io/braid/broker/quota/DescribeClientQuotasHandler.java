@@ -1,0 +1,77 @@
+package io.braid.broker.quota;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.image.Configs;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.ApiError;
+
+/** DescribeClientQuotas: those that meet a filter (KIP-546). */
+public final class DescribeClientQuotasHandler
+        implements AnsweringHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
+    static final Set<String> TYPES =
+            Set.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP, QuotaEntity.TOPIC_PREFIX);
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+
+    public DescribeClientQuotasHandler(MetadataSource metadata, Authorizer authorizer) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<DescribeClientQuotasResponseData> answer(
+            Caller caller, short version, DescribeClientQuotasRequestData request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        DescribeClientQuotasResponseData response = new DescribeClientQuotasResponseData();
+        try {
+            QuotaFilter filter = QuotaFilter.of(request);
+            ClientQuotas.of(metadata.image()).forEach((entity, quotas) -> {
+                if (filter.matches(entity)) {
+                    response.entries().add(entry(entity, quotas));
+                }
+            });
+        } catch (InvalidRequestException | UnsupportedVersionException e) {
+            ApiError error = ApiError.fromThrowable(e);
+            return CompletableFuture.completedFuture(new DescribeClientQuotasResponseData()
+                    .setErrorCode(error.error().code())
+                    .setErrorMessage(error.message())
+                    .setEntries(null));
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    static EntryData entry(QuotaEntity entity, Configs quotas) {
+        EntryData entry = new EntryData();
+        entity.names().forEach((type, name) -> entry.entity()
+                .add(new EntityData().setEntityType(type).setEntityName(name.orElse(null))));
+        quotas.forEach(
+                (key, value) -> entry.values().add(new ValueData().setKey(key).setValue(Double.parseDouble(value))));
+        return entry;
+    }
+
+    @Override
+    public DescribeClientQuotasResponseData failure(
+            short version, DescribeClientQuotasRequestData request, Errors error) {
+        return new DescribeClientQuotasResponseData()
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message())
+                .setEntries(null);
+    }
+}

@@ -1,0 +1,88 @@
+package io.braid.broker.quota;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.NextEntries;
+import io.braid.controller.ConfigChange;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.protocol.page.ListPageRequest;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/** DescribeClientQuotasPage: DescribeClientQuotas in pages; addresses come first. */
+public final class QuotasPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
+    static final int PAGE = 10_000;
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final Executor background;
+
+    public QuotasPageHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.background = background;
+    }
+
+    private record Quotas(QuotaEntity entity, Configs values) {}
+
+    @Override
+    public Executor executorFor(short version, ListPageRequest request) {
+        return background;
+    }
+
+    @Override
+    public CompletableFuture<ListPageResponse> answer(Caller caller, short version, ListPageRequest request) {
+        return CompletableFuture.completedFuture(answerNow(caller, version, request));
+    }
+
+    private ListPageResponse answerNow(Caller caller, short version, ListPageRequest request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
+            return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
+        }
+        QuotaFilter filter;
+        try {
+            filter = QuotaFilter.of((DescribeClientQuotasRequestData) request.question());
+        } catch (InvalidRequestException | UnsupportedVersionException e) {
+            return failure(version, request, Errors.forException(e));
+        }
+        NextEntries<Quotas> next = new NextEntries<>(request.after(), PAGE);
+        metadata.image().forEachConfig(config -> {
+            String key;
+            if (config.type() == ConfigChange.CLIENT_QUOTAS) {
+                key = (config.name().startsWith(ClientQuotaEntity.IP) ? "0" : "1") + config.name();
+            } else if (config.type() == ClusterImage.TOPIC_PREFIX_RESOURCE) {
+                key = "1" + QuotaEntity.prefix(config.name()).text();
+            } else {
+                return;
+            }
+            if (next.reaches(key)) {
+                QuotaEntity entity = QuotaEntity.parse(key.substring(1));
+                if (filter.matches(entity)) {
+                    next.offer(key, new Quotas(entity, config.configs()));
+                }
+            }
+        });
+        NextEntries.Page<Quotas> page = next.page();
+        DescribeClientQuotasResponseData answer = new DescribeClientQuotasResponseData();
+        page.entries()
+                .forEach(one -> answer.entries().add(DescribeClientQuotasHandler.entry(one.entity(), one.values())));
+        return new ListPageResponse(PageApis.QUOTAS, answer, page.next());
+    }
+
+    @Override
+    public ListPageResponse failure(short version, ListPageRequest request, Errors error) {
+        return new ListPageResponse(PageApis.QUOTAS, error);
+    }
+}

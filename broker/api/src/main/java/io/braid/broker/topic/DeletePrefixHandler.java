@@ -1,0 +1,150 @@
+package io.braid.broker.topic;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.Command;
+import io.braid.controller.Command.TopicRef;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.page.DeletePrefixRequest;
+import io.braid.protocol.page.DeletePrefixResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * DeleteTopicsByPrefix: one command after the other, each for a bounded number of topics, so that neither the controllers nor this broker
+ * have more in hand however many there are.
+ */
+public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixRequest, DeletePrefixResponse> {
+    public static final int AT_ONCE = 5_000;
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final boolean enabled;
+    private final SortedTopicNames names;
+    private final LongSupplier clockNs;
+    private final Executor background;
+
+    /**
+     * @param enabled {@code delete.topic.enable}
+     * @param background looks for the topics
+     */
+    public DeletePrefixHandler(
+            MetadataSource metadata,
+            Authorizer authorizer,
+            boolean enabled,
+            SortedTopicNames names,
+            LongSupplier clockNs,
+            Executor background) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.enabled = enabled;
+        this.names = names;
+        this.clockNs = clockNs;
+        this.background = background;
+    }
+
+    @Override
+    public Executor executorFor(short version, DeletePrefixRequest request) {
+        return background;
+    }
+
+    @Override
+    public CompletableFuture<DeletePrefixResponse> answer(Caller caller, short version, DeletePrefixRequest request) {
+        if (!enabled || request.prefix().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new DeletePrefixResponse(enabled ? Errors.INVALID_REQUEST : Errors.TOPIC_DELETION_DISABLED));
+        }
+        return new Deletion(caller, request).goOn();
+    }
+
+    @Override
+    public DeletePrefixResponse failure(short version, DeletePrefixRequest request, Errors error) {
+        return new DeletePrefixResponse(error);
+    }
+
+    /** What one request does. Its steps come one after the other. */
+    private final class Deletion {
+        private final Caller caller;
+        private final long endNs;
+        /** As they were when the request came: those that are made meanwhile stay. */
+        private final List<String> found;
+
+        private int next; // of them
+        private String after;
+        private int deleted;
+        private long partitions;
+        private int refused;
+
+        Deletion(Caller caller, DeletePrefixRequest request) {
+            this.caller = caller;
+            this.after = request.after();
+            this.endNs = clockNs.getAsLong() + request.maxMs() * 1_000_000L;
+            this.found = names.of(metadata.image(), request.prefix(), after);
+            this.next = !found.isEmpty() && found.get(0).equals(after) ? 1 : 0;
+        }
+
+        CompletableFuture<DeletePrefixResponse> goOn() {
+            ClusterImage image = metadata.image();
+            boolean deletesAll = authorizer.quietly().allowsOnCluster(caller, AclOperation.DELETE);
+            List<TopicImage> some = new ArrayList<>();
+            int refusals = 0;
+            for (; next < found.size() && some.size() < AT_ONCE; next++) {
+                Optional<TopicImage> topic = image.topic(found.get(next)).filter(one -> !one.internal());
+                if (topic.isPresent()) {
+                    if (deletesAll || allows(AclOperation.DELETE, found.get(next))) {
+                        some.add(topic.get());
+                    } else if (allows(AclOperation.DESCRIBE, found.get(next))) {
+                        refusals++;
+                    }
+                }
+            }
+            if (some.isEmpty()) {
+                refused += refusals;
+                return CompletableFuture.completedFuture(progress(""));
+            }
+            int refusedHere = refusals;
+            List<TopicRef> ids =
+                    some.stream().map(topic -> TopicRef.of(topic.id())).toList();
+            return metadata.submit(new Command.DeleteTopics(ids))
+                    .thenComposeAsync(result -> onDeleted(some, refusedHere, result), background);
+        }
+
+        private boolean allows(AclOperation operation, String topic) {
+            return authorizer.quietly().allowsOnTopic(caller, operation, topic);
+        }
+
+        private CompletableFuture<DeletePrefixResponse> onDeleted(
+                List<TopicImage> some, int refusedHere, CommandResult result) {
+            if (!result.ok()) {
+                return CompletableFuture.completedFuture(
+                        deleted == 0 ? new DeletePrefixResponse(result.error()) : progress(after));
+            }
+            for (int i = 0; i < some.size(); i++) {
+                if (result.items().get(i).ok()) { // else somebody else was faster
+                    deleted++;
+                    partitions += some.get(i).partitionCount();
+                }
+            }
+            refused += refusedHere;
+            after = found.get(next - 1);
+            if (next == found.size()) {
+                return CompletableFuture.completedFuture(progress(""));
+            }
+            return clockNs.getAsLong() - endNs >= 0 ? CompletableFuture.completedFuture(progress(after)) : goOn();
+        }
+
+        private DeletePrefixResponse progress(String from) {
+            return new DeletePrefixResponse(deleted, partitions, refused, from);
+        }
+    }
+}

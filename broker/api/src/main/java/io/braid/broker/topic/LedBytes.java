@@ -1,0 +1,42 @@
+package io.braid.broker.topic;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.protocol.Principal;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.TopicSum;
+import io.braid.protocol.page.TopicSumsRequest;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * What this broker stores of topics whose names begin alike, of the partitions that it leads: added up page by page, so that it takes
+ * little memory however many they are. Thread-safe.
+ */
+public final class LedBytes {
+    private static final Caller ITSELF =
+            new Caller(Principal.ANONYMOUS, "", InetSocketAddress.createUnresolved("localhost", 0), "");
+
+    private final TopicSumsHandler sums;
+
+    public LedBytes(int nodeId, MetadataSource metadata, LogDirs logDirs, SortedTopicNames names, Executor background) {
+        this.sums = new TopicSumsHandler(nodeId, metadata, Authorizer.ALLOW_ALL, logDirs, names, background);
+    }
+
+    /** Bytes of batches. Looks at the first topics on this thread, and at the others in the background. */
+    public CompletableFuture<Long> of(String prefix) {
+        return from(prefix, TopicPlace.START, 0);
+    }
+
+    private CompletableFuture<Long> from(String prefix, TopicPlace place, long before) {
+        TopicSumsRequest request = new TopicSumsRequest(prefix, "", true, place, TopicPlace.START);
+        return sums.answer(ITSELF, PageApis.VERSION, request).thenCompose(page -> {
+            long bytes =
+                    before + page.sums().stream().mapToLong(TopicSum::bytes).sum();
+            return page.next().isStart() ? CompletableFuture.completedFuture(bytes) : from(prefix, page.next(), bytes);
+        });
+    }
+}

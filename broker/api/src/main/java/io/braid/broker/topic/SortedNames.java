@@ -1,0 +1,130 @@
+package io.braid.broker.topic;
+
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.RandomAccess;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Names in order, each once, in blocks: a list with other names shares the blocks in which nothing changed. Immutable; takes some 5 bytes a name. */
+final class SortedNames extends AbstractList<String> implements RandomAccess {
+    static final SortedNames EMPTY = new SortedNames(new String[0][]);
+
+    /** A block that grows beyond twice as many is split. */
+    static final int BLOCK = 512;
+
+    private final String[][] blocks;
+    /** The index of each block's first name, and behind them the number of all. */
+    private final int[] starts;
+
+    private SortedNames(String[][] blocks) {
+        this.blocks = blocks;
+        this.starts = new int[blocks.length + 1];
+        for (int i = 0; i < blocks.length; i++) {
+            starts[i + 1] = starts[i] + blocks[i].length;
+        }
+    }
+
+    /** @param names in any order, each once; the array is used up */
+    static SortedNames of(String[] names) {
+        NameSort.sort(names);
+        List<String[]> blocks = new ArrayList<>();
+        addTo(blocks, names);
+        return new SortedNames(blocks.toArray(String[][]::new));
+    }
+
+    private static void addTo(List<String[]> blocks, String[] sorted) {
+        for (int from = 0; from < sorted.length; from += BLOCK) {
+            blocks.add(Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + BLOCK)));
+        }
+    }
+
+    /** The list without some names and with others; a name may be among both, and then is in the list. */
+    SortedNames with(Collection<String> gone, Collection<String> come) {
+        SortedMap<String, Boolean> changes = new TreeMap<>();
+        gone.forEach(name -> changes.put(name, false));
+        come.forEach(name -> changes.put(name, true));
+        if (changes.isEmpty()) {
+            return this;
+        }
+        List<String[]> result = new ArrayList<>(blocks.length + 1);
+        int next = 0; // block
+        while (!changes.isEmpty()) {
+            int at = blockOf(changes.firstKey());
+            result.addAll(Arrays.asList(blocks).subList(next, Math.min(at, blocks.length)));
+            SortedMap<String, Boolean> here = at + 1 < blocks.length ? changes.headMap(blocks[at + 1][0]) : changes;
+            String[] changed = changed(at < blocks.length ? blocks[at] : new String[0], here);
+            if (changed.length > 2 * BLOCK) {
+                addTo(result, changed);
+            } else if (changed.length > 0) {
+                result.add(changed);
+            }
+            here.clear();
+            next = at + 1;
+        }
+        result.addAll(Arrays.asList(blocks).subList(Math.min(next, blocks.length), blocks.length));
+        return new SortedNames(result.toArray(String[][]::new));
+    }
+
+    /** The block that has a name, or would have it. */
+    private int blockOf(String name) {
+        int low = 0;
+        int high = blocks.length - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (blocks[middle][0].compareTo(name) <= 0) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private static String[] changed(String[] block, SortedMap<String, Boolean> changes) {
+        List<String> names = new ArrayList<>(block.length + changes.size());
+        int from = 0;
+        for (var change : changes.entrySet()) {
+            int found = Arrays.binarySearch(block, from, block.length, change.getKey());
+            int to = found >= 0 ? found : -found - 1;
+            names.addAll(Arrays.asList(block).subList(from, to));
+            if (change.getValue()) {
+                names.add(change.getKey());
+            }
+            from = found >= 0 ? to + 1 : to;
+        }
+        names.addAll(Arrays.asList(block).subList(from, block.length));
+        return names.toArray(String[]::new);
+    }
+
+    /** Those that begin with {@code prefix}, from {@code first} on: a view, which costs a search. */
+    List<String> from(String prefix, String first) {
+        int end = prefix.isEmpty() ? size() : position(prefix + Character.MAX_VALUE);
+        int begin = position(first.compareTo(prefix) > 0 ? first : prefix);
+        return subList(Math.min(begin, end), end);
+    }
+
+    private int position(String name) {
+        int found = Collections.binarySearch(this, name);
+        return found >= 0 ? found : -found - 1;
+    }
+
+    @Override
+    public String get(int index) {
+        int found = Arrays.binarySearch(starts, 0, blocks.length, index);
+        int block = found >= 0 ? found : -found - 2;
+        if (block < 0 || index >= size()) {
+            throw new IndexOutOfBoundsException(index);
+        }
+        return blocks[block][index - starts[block]];
+    }
+
+    @Override
+    public int size() {
+        return starts[blocks.length];
+    }
+}

@@ -1,0 +1,169 @@
+package io.braid.broker.topic;
+
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.PrefixRules;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Has topics created by the quorum, as many at a time as a command takes. Safe for any thread. */
+public final class TopicCreator {
+
+    /** Bounds of one command, well below those of the quorum. */
+    private static final int MAX_TOPICS = 10_000;
+
+    private static final int MAX_BYTES = 2 << 20;
+
+    private final int nodeId;
+    private final MetadataSource metadata;
+    private final TopicConfigs configs;
+    private final TopicDefaults defaults;
+    private final PoolPolicy policy;
+
+    /**
+     * @param nodeId this broker, whose dynamic configs give topics their defaults
+     */
+    public TopicCreator(
+            int nodeId, MetadataSource metadata, TopicConfigs configs, TopicDefaults defaults, PoolPolicy policy) {
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.configs = configs;
+        this.defaults = defaults;
+        this.policy = policy;
+    }
+
+    TopicDefaults defaults() {
+        return defaults;
+    }
+
+    TopicConfigs configs() {
+        return configs;
+    }
+
+    /** The numbers of a topic with this name whose creator does not say. */
+    TopicDefaults defaults(ClusterImage image, String name) {
+        return defaults.under(image.prefixRules(), name);
+    }
+
+    /** What AlterConfigs has set on this broker and on all, in {@code image}. */
+    DynamicConfigs dynamic(ClusterImage image) {
+        return DynamicConfigs.of(image, nodeId);
+    }
+
+    /**
+     * A topic to create, under a new random id.
+     *
+     * @param replicationFactor {@link TopicDefaults#OF_THE_CLUSTER} for as many as there are brokers, up to 3
+     */
+    NewTopic plan(
+            ClusterImage image,
+            DynamicConfigs dynamic,
+            String name,
+            int partitions,
+            int replicationFactor,
+            Map<String, String> asked) {
+        Map<String, String> overrides = new TreeMap<>(asked);
+        if (Topic.isInternal(name)) {
+            // Made by hand it must not lose by age what its owner counts on, such as committed offsets.
+            overrides.putIfAbsent(TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_COMPACT);
+        }
+        Map<String, String> all = withRules(image, name, overrides);
+        boolean compacted = configs.check(overrides, all, dynamic).isEmpty()
+                && configs.effective(TopicKeys.CLEANUP, all, dynamic).contains("compact");
+        return new NewTopic(
+                Uuid.randomUuid(),
+                name,
+                partitions,
+                replicationFactor,
+                Topic.isInternal(name),
+                compacted,
+                Configs.of(overrides));
+    }
+
+    /** The rules that a topic with this name falls under, the longest prefix first. */
+    public static List<PrefixRules.Rule> rules(ClusterImage image, String name) {
+        return Topic.isInternal(name) ? List.of() : image.prefixRules().of(name);
+    }
+
+    /** What a topic has if {@code own} is set on it: that, and what its rules say. */
+    static Map<String, String> withRules(ClusterImage image, String name, Map<String, String> own) {
+        return Topic.isInternal(name) ? own : image.prefixRules().settings(name, Configs.of(own));
+    }
+
+    /**
+     * Creates topics, or says what would become of them. Completes when this broker's image has those that were created,
+     * with one item for each topic, in order.
+     */
+    CompletableFuture<List<CommandResult.Item>> create(List<NewTopic> topics, boolean validateOnly) {
+        List<CompletableFuture<List<CommandResult.Item>>> results = new ArrayList<>();
+        List<NewTopic> batch = new ArrayList<>();
+        int bytes = 0;
+        for (NewTopic topic : topics) {
+            int size = sizeOf(topic);
+            if (batch.size() == MAX_TOPICS || (!batch.isEmpty() && bytes + size > MAX_BYTES)) {
+                results.add(submit(batch, validateOnly));
+                batch = new ArrayList<>();
+                bytes = 0;
+            }
+            batch.add(topic);
+            bytes += size;
+        }
+        if (!batch.isEmpty()) {
+            results.add(submit(batch, validateOnly));
+        }
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .thenApply(done ->
+                        results.stream().flatMap(items -> items.join().stream()).toList());
+    }
+
+    /** Creates topics with the defaults; the result has an error, or {@link Errors#NONE}, for each name. */
+    CompletableFuture<Map<String, Errors>> createWithDefaults(Collection<String> names) {
+        ClusterImage image = metadata.image();
+        DynamicConfigs dynamic = dynamic(image);
+        List<NewTopic> topics = names.stream()
+                .map(name -> {
+                    TopicDefaults numbers = defaults(image, name);
+                    return plan(
+                            image, dynamic, name, numbers.partitionsIn(image), numbers.replicationFactor(), Map.of());
+                })
+                .toList();
+        return create(topics, false).thenApply(items -> {
+            Map<String, Errors> errors = new HashMap<>();
+            for (int i = 0; i < topics.size(); i++) {
+                errors.put(topics.get(i).name(), items.get(i).error());
+            }
+            return errors;
+        });
+    }
+
+    private CompletableFuture<List<CommandResult.Item>> submit(List<NewTopic> topics, boolean validateOnly) {
+        return metadata.submit(new Command.CreateTopics(topics, policy, validateOnly))
+                .thenApply(result -> CommandItems.of(result, topics.size()));
+    }
+
+    private static int sizeOf(NewTopic topic) {
+        int size = 64 + 3 * topic.name().length();
+        for (Map.Entry<String, String> config : topic.configs().entrySet()) {
+            size += 8 + 3 * (config.getKey().length() + config.getValue().length());
+        }
+        return size;
+    }
+}

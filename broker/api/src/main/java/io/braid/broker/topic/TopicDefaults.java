@@ -1,0 +1,57 @@
+package io.braid.broker.topic;
+
+import io.braid.broker.config.RuleKeys;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.NewTopic;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.PrefixRules;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * What a topic gets whose creator does not say, and what it may have. Immutable.
+ *
+ * @param partitions {@code num.partitions}, {@link #OF_THE_CLUSTER} where that is not set
+ * @param replicationFactor {@code default.replication.factor}, {@link #OF_THE_CLUSTER} where that is not set
+ * @param maxPartitions the most that one topic may have: {@code max.topic.partitions}
+ */
+public record TopicDefaults(int partitions, int replicationFactor, int maxPartitions) {
+
+    /** What the controllers have as their default. */
+    public static final int OF_THE_CLUSTER = NewTopic.DEFAULT_COUNT;
+
+    /** The partitions to ask controllers for; those of a cluster that is not upgraded yet have no default of their own. */
+    int partitionsIn(ClusterImage image) {
+        return partitions == OF_THE_CLUSTER && image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT
+                ? 1
+                : partitions;
+    }
+
+    /** The same, where the rules for a name do not say otherwise. */
+    TopicDefaults under(PrefixRules rules, String name) {
+        Configs set = Topic.isInternal(name) ? Configs.EMPTY : rules.settings(name, Configs.EMPTY);
+        String ruledPartitions = set.get(RuleKeys.PARTITIONS.name());
+        String ruledReplicas = set.get(RuleKeys.REPLICAS.name());
+        return ruledPartitions == null && ruledReplicas == null
+                ? this
+                : new TopicDefaults(
+                        ruledPartitions == null
+                                ? partitions
+                                : Math.min(
+                                        maxPartitions,
+                                        RuleKeys.PARTITIONS.type().parse(ruledPartitions)),
+                        ruledReplicas == null
+                                ? replicationFactor
+                                : RuleKeys.REPLICAS.type().parse(ruledReplicas),
+                        maxPartitions);
+    }
+
+    public TopicDefaults {
+        if ((partitions < 1 && partitions != OF_THE_CLUSTER)
+                || maxPartitions < 1
+                || (replicationFactor < 1 && replicationFactor != OF_THE_CLUSTER)) {
+            throw new IllegalArgumentException("partitions=" + partitions + " replicationFactor=" + replicationFactor
+                    + " maxPartitions=" + maxPartitions);
+        }
+    }
+}

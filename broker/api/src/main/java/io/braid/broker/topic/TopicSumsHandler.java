@@ -1,0 +1,174 @@
+package io.braid.broker.topic;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.topic.LogDirs.Partition;
+import io.braid.broker.topic.LogDirs.Stored;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.TopicSum;
+import io.braid.protocol.page.TopicSumsRequest;
+import io.braid.protocol.page.TopicSumsResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * SumTopics: what topics whose names begin alike have together, of a bounded stretch of them. What is stored is looked up for the
+ * partitions that this broker leads, so a request costs its stretch, however much else there is. Internal topics are left out.
+ */
+public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest, TopicSumsResponse> {
+    /** Partitions of a page that says what is stored. */
+    public static final int MAX_PARTITIONS = 20_000;
+    /** Topics of a page that only counts. */
+    static final int MAX_TOPICS = 200_000;
+
+    private final int nodeId;
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final LogDirs logDirs;
+    private final SortedTopicNames names;
+    private final Executor background;
+
+    public TopicSumsHandler(
+            int nodeId,
+            MetadataSource metadata,
+            Authorizer authorizer,
+            LogDirs logDirs,
+            SortedTopicNames names,
+            Executor background) {
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.logDirs = logDirs;
+        this.names = names;
+        this.background = background;
+    }
+
+    @Override
+    public Executor executorFor(short version, TopicSumsRequest request) {
+        return background;
+    }
+
+    @Override
+    public CompletableFuture<TopicSumsResponse> answer(Caller caller, short version, TopicSumsRequest request) {
+        Stretch stretch = new Stretch(metadata.image(), request);
+        TopicPlace next = stretch.walk(caller);
+        if (!request.stored()) {
+            return CompletableFuture.completedFuture(new TopicSumsResponse(stretch.sums, next));
+        }
+        List<CompletableFuture<List<Stored>>> stored = new ArrayList<>();
+        stretch.ledHere.forEach((shard, partitions) -> stored.add(logDirs.stored(shard, partitions)));
+        return CompletableFuture.allOf(stored.toArray(CompletableFuture[]::new))
+                .thenApplyAsync(
+                        done -> {
+                            stored.forEach(shard -> shard.join().forEach(stretch::add));
+                            return new TopicSumsResponse(stretch.sums, next);
+                        },
+                        background);
+    }
+
+    @Override
+    public TopicSumsResponse failure(short version, TopicSumsRequest request, Errors error) {
+        return new TopicSumsResponse(error);
+    }
+
+    /** The topics of one request. */
+    private final class Stretch {
+        private final ClusterImage image;
+        private final TopicSumsRequest request;
+        private final List<TopicSum> sums = new ArrayList<>();
+        /** Index of the sum that a topic counts for. */
+        private final Map<Uuid, Integer> sumOf = new HashMap<>();
+        /** By shard. */
+        private final Map<Integer, List<Partition>> ledHere = new HashMap<>();
+
+        Stretch(ClusterImage image, TopicSumsRequest request) {
+            this.image = image;
+            this.request = request;
+        }
+
+        /** Counts topics and partitions; returns where the stretch ends. */
+        TopicPlace walk(Caller caller) {
+            TopicPlace begin = request.from();
+            TopicPlace end = request.end();
+            int room = request.stored() ? MAX_PARTITIONS : MAX_TOPICS;
+            for (String name : names.of(image, request.prefix(), begin.topic())) {
+                int from = begin.firstPartitionOf(name);
+                if (!end.isStart() && new TopicPlace(name, from).compareTo(end) >= 0) {
+                    return TopicPlace.START;
+                }
+                if (!authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name)) {
+                    continue; // before the page may end, so that the cursor never names a hidden topic
+                }
+                if (room == 0) {
+                    return new TopicPlace(name, 0);
+                }
+                Optional<TopicImage> topic = image.topic(name);
+                if (topic.isEmpty() || topic.get().internal()) {
+                    continue;
+                }
+                int count = topic.get().partitionCount();
+                int last = name.equals(end.topic()) ? Math.min(end.partition(), count) : count;
+                int to = request.stored() ? (int) Math.min(last, (long) from + room) : last;
+                count(topic.get(), from, Math.max(from, to));
+                if (to < last) {
+                    return new TopicPlace(name, to);
+                }
+                room -= request.stored() ? Math.max(1, to - from) : 1;
+            }
+            return TopicPlace.START;
+        }
+
+        private void count(TopicImage topic, int from, int to) {
+            String prefix = prefixOf(topic.name());
+            if (sums.isEmpty() || !sums.get(sums.size() - 1).prefix().equals(prefix)) {
+                sums.add(TopicSum.none(prefix));
+            }
+            int sum = sums.size() - 1;
+            sums.set(sum, sums.get(sum).plus(new TopicSum(prefix, from == 0 ? 1 : 0, to - from, 0, 0, 0)));
+            if (!request.stored()) {
+                return;
+            }
+            sumOf.put(topic.id(), sum);
+            for (int partition = from; partition < to; partition++) {
+                if (image.shardOf(topic, partition).leader() == nodeId) {
+                    ledHere.computeIfAbsent(topic.shardOf(partition), shard -> new ArrayList<>())
+                            .add(new Partition(topic.id(), partition));
+                }
+            }
+        }
+
+        private String prefixOf(String name) {
+            if (request.separator().isEmpty()) {
+                return request.prefix();
+            }
+            int at = name.indexOf(request.separator(), request.prefix().length());
+            return at < 0 ? name : name.substring(0, at + request.separator().length());
+        }
+
+        private void add(Stored stored) {
+            int sum = sumOf.get(stored.partition().topicId());
+            TopicSum before = sums.get(sum);
+            sums.set(
+                    sum,
+                    before.plus(new TopicSum(
+                            before.prefix(),
+                            0,
+                            0,
+                            stored.nextOffset() - stored.logStartOffset(),
+                            stored.sizeBytes(),
+                            stored.nextOffset())));
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.braid.broker.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ReadQuota;
+import io.braid.broker.handler.TrafficListener;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.ReplySink;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.SharedBudget;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FetchHandlerTest {
+    private static final short NAMES = 12;
+
+    private final ConnectionState connection = new ConnectionState(
+            1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
+    /** No topic exists, so that no shard is asked. */
+    private final FetchHandler handler = new FetchHandler(
+            1,
+            false,
+            null,
+            new NoTopics(),
+            Runnable::run,
+            new FetchLimits(1 << 20, new SharedBudget("slots", 10, false), SharedBudget.UNLIMITED, 1000, 1 << 20),
+            new Unheard(),
+            Authorizer.ALLOW_ALL,
+            fetch -> ReadQuota.NONE);
+
+    /** Else it would hold a partition twice, and the client would wait for the one of which it is told nothing. */
+    @ParameterizedTest
+    @CsvSource({"12, 13", "13, 12"})
+    void sessionIsNotContinuedByRequestsThatNameTopicsInAnotherWay(short version, short other) {
+        FetchResponseData first = fetch(version, 0, 0);
+        assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.NONE);
+        int session = first.sessionId();
+
+        FetchResponseData refused = fetch(other, session, 1);
+        assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
+        assertThat(refused.responses()).isEmpty();
+
+        FetchResponseData anew = fetch(other, session, 0);
+        assertThat(Errors.forCode(anew.errorCode())).isEqualTo(Errors.NONE);
+        assertThat(Errors.forCode(fetch(other, anew.sessionId(), 1).errorCode()))
+                .isEqualTo(Errors.NONE);
+        assertThat(handler.sessions()).isEqualTo(1);
+    }
+
+    @Test
+    void fetchThatArrivesDuringTheResponseToThePreviousOneIsServedOnce() {
+        ConnectionState client = new ConnectionState(
+                2, "HTTP", connection.remoteAddress(), Principal.ANONYMOUS, new EmbeddedChannel().eventLoop());
+        FetchRequestData waits =
+                new FetchRequestData().setSessionEpoch(0).setMinBytes(1).setMaxWaitMs(1000);
+        Reply sendsNextFetch = new Reply() {
+            @Override
+            public void reply(RequestContext request, ApiMessage answer) {
+                handler.handle(new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", waits, new Reply()));
+            }
+        };
+
+        handler.handle(
+                new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", new FetchRequestData(), sendsNextFetch));
+
+        assertThat(handler.waiting()).isEqualTo(1);
+    }
+
+    private FetchResponseData fetch(short version, int session, int epoch) {
+        FetchRequestData.FetchTopic topic = new FetchRequestData.FetchTopic()
+                .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartition(3)));
+        if (version <= NAMES) {
+            topic.setTopic("t");
+        } else {
+            topic.setTopicId(new Uuid(1, 1));
+        }
+        FetchRequestData request = new FetchRequestData()
+                .setSessionId(session)
+                .setSessionEpoch(epoch)
+                .setMinBytes(1)
+                .setMaxBytes(1 << 20)
+                .setTopics(List.of(topic));
+        Reply reply = new Reply();
+        handler.handle(new RequestContext(connection, ApiKeys.FETCH.id, version, "test", request, reply));
+        return (FetchResponseData) reply.response;
+    }
+
+    private static class Reply implements ReplySink {
+        ApiMessage response;
+
+        @Override
+        public void reply(RequestContext request, ApiMessage answer) {
+            response = answer;
+        }
+
+        @Override
+        public void replyNothing(RequestContext request) {
+            throw new AssertionError("a fetch has an answer");
+        }
+
+        @Override
+        public void close(RequestContext request, String reason) {
+            throw new AssertionError(reason);
+        }
+    }
+
+    private static final class NoTopics implements MetadataSource {
+        @Override
+        public ClusterImage image() {
+            return ClusterImage.EMPTY;
+        }
+
+        @Override
+        public CompletableFuture<CommandResult> submit(Command command) {
+            throw new AssertionError("a fetch changes nothing");
+        }
+    }
+
+    private static final class Unheard implements TrafficListener {
+        @Override
+        public void produced(Uuid topicId, int partition, int shardId, long bytes) {}
+
+        @Override
+        public void fetched(Uuid topicId, int partition, int shardId, long bytes) {}
+
+        @Override
+        public void refused(ApiKeys api, Errors error) {}
+    }
+}

@@ -1,0 +1,112 @@
+package io.braid.broker.operate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.TransactionVersion;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.LocalController;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UpdateFeaturesHandlerTest {
+    private static final byte UPGRADE = 1;
+    private static final byte SAFE_DOWNGRADE = 2;
+
+    private final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 9092);
+    private final UpdateFeaturesHandler handler =
+            new UpdateFeaturesHandler(new LocalMetadata(controller), Authorizer.ALLOW_ALL);
+
+    @Test
+    void updateOfNoFeatureSucceeds() {
+        assertThat(Errors.forCode(update(1).errorCode())).isEqualTo(Errors.NONE);
+    }
+
+    /** An error is that of the request, also in versions whose answer has room for one a feature. */
+    @ParameterizedTest
+    @CsvSource({
+        "elsewhere.version, 1, 1",
+        "metadata.version, 1, 1",
+        "metadata.version, 30000, 1",
+        "metadata.version, 30000, 2",
+        "metadata.version, 2, 77",
+        "transaction.version, 3, 1",
+        "transaction.version, -1, 2",
+        "transaction.version, 1, 1",
+    })
+    void levelThatCannotBeHadIsAnInvalidVersion(String feature, short level, byte upgradeType) {
+        for (int version = 0; version <= 2; version++) {
+            UpdateFeaturesResponseData answer = update(
+                    version,
+                    new FeatureUpdateKey()
+                            .setFeature(feature)
+                            .setMaxVersionLevel(level)
+                            .setUpgradeType(upgradeType));
+
+            assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+            assertThat(answer.errorMessage()).isNotBlank();
+            assertThat(answer.results()).isEmpty();
+        }
+    }
+
+    @Test
+    void eachFeatureHasItsResultWhenAllSucceed() {
+        FeatureUpdateKey same = new FeatureUpdateKey()
+                .setFeature(MetadataVersion.FEATURE)
+                .setMaxVersionLevel(MetadataVersion.LATEST)
+                .setUpgradeType(UPGRADE);
+
+        assertThat(update(1, same.duplicate()).results()).hasSize(1);
+        assertThat(update(2, same.duplicate()).results()).isEmpty();
+    }
+
+    @Test
+    void transactionVersionIsLoweredAndRaised() {
+        assertThat(TransactionVersion.of(controller.image())).isEqualTo(TransactionVersion.LATEST);
+        for (short level : new short[] {1, 0, 2}) {
+            FeatureUpdateKey update = new FeatureUpdateKey()
+                    .setFeature(TransactionVersion.FEATURE)
+                    .setMaxVersionLevel(level)
+                    .setUpgradeType(level == 2 ? UPGRADE : SAFE_DOWNGRADE);
+
+            assertThat(Errors.forCode(update(2, update).errorCode())).isEqualTo(Errors.NONE);
+            assertThat(TransactionVersion.of(controller.image())).isEqualTo(level);
+        }
+    }
+
+    private UpdateFeaturesResponseData update(int version, FeatureUpdateKey... updates) {
+        UpdateFeaturesRequestData request = new UpdateFeaturesRequestData().setTimeoutMs(5000);
+        for (FeatureUpdateKey update : updates) {
+            request.featureUpdates().add(update);
+        }
+        Caller caller = new Caller(
+                Principal.ANONYMOUS, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "test");
+        return handler.answer(caller, (short) version, request).join();
+    }
+
+    private record LocalMetadata(LocalController controller) implements MetadataSource {
+        @Override
+        public ClusterImage image() {
+            return controller.image();
+        }
+
+        @Override
+        public CompletableFuture<CommandResult> submit(Command command) {
+            return controller.submit(command);
+        }
+    }
+}

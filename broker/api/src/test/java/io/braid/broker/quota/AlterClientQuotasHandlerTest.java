@@ -1,0 +1,54 @@
+package io.braid.broker.quota;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
+import org.junit.jupiter.api.Test;
+
+class AlterClientQuotasHandlerTest {
+
+    /** A cluster in which brokers of former releases may run. */
+    private static final class OldCluster implements MetadataSource {
+        @Override
+        public ClusterImage image() {
+            return ClusterImage.EMPTY;
+        }
+
+        @Override
+        public CompletableFuture<CommandResult> submit(Command command) {
+            throw new AssertionError("not to be changed: " + command);
+        }
+    }
+
+    @Test
+    void storedBytesAreLimitedOnceAllBrokersCanAddThemUp() {
+        var handler = new AlterClientQuotasHandler(new OldCluster(), Authorizer.ALLOW_ALL);
+        var request = new AlterClientQuotasRequestData()
+                .setEntries(List.of(new EntryData()
+                        .setEntity(List.of(
+                                new EntityData().setEntityType("topic-prefix").setEntityName("shop.")))
+                        .setOps(List.of(new OpData().setKey("stored_bytes").setValue(1e9)))));
+        var caller = new Caller(Principal.ANONYMOUS, "", InetSocketAddress.createUnresolved("localhost", 1), "");
+
+        assertThat(handler.answer(caller, (short) 1, request)
+                        .join()
+                        .entries()
+                        .get(0)
+                        .errorMessage())
+                .isEqualTo("Quota stored_bytes needs metadata.version 8: once every node runs this release, raise it by"
+                        + " braid features upgrade");
+    }
+}

@@ -1,0 +1,265 @@
+package io.braid.broker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.JaasContext;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Combines the image's variables, as the Dockerfile sets them, with files, other variables and JAAS files. */
+class NodeConfigSourcesTest {
+    private static final String PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
+    private static final String KAFKA_NODE = "KAFKA_NODE_ID=1 KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER ";
+
+    @TempDir
+    Path directory;
+
+    /** Both arguments are lists of NAME=VALUE, separated by spaces. */
+    private NodeConfigSources inImage(String file, String variables) throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        Matcher variable = Pattern.compile("((?:BRAID|KAFKA)_\\w+)=(\\S*)")
+                .matcher(Files.readString(Path.of("../../Dockerfile")) + " BRAID_FALLBACK_LOG_DIRS=" + directory + " "
+                        + variables);
+        while (variable.find()) {
+            environment.put(variable.group(1), variable.group(2));
+        }
+        return new NodeConfigSources()
+                .file(Files.writeString(directory.resolve("node.properties"), file.replace(' ', '\n')))
+                .environment(environment);
+    }
+
+    @Test
+    void imageServesAllInterfacesByDefault() throws Exception {
+        NodeConfigSources sources = inImage("", "");
+
+        assertThat(sources.parse().listeners())
+                .isEqualTo(new NodeConfig.Listeners(
+                        List.of(Listener.parse("PLAINTEXT://0.0.0.0:9092")),
+                        List.of(Listener.parse("PLAINTEXT://localhost:9092")),
+                        HostPort.parse("0.0.0.0:9093"),
+                        HostPort.parse("0.0.0.0:9094"),
+                        HostPort.parse("0.0.0.0:9095"),
+                        HostPort.parse("localhost:9095"),
+                        HostPort.parse("0.0.0.0:9644")));
+        assertThat(sources.warnings()).isEmpty();
+    }
+
+    @Test
+    void securedFileOverridesTheImageAndKeepsPeerListenersLocal() throws Exception {
+        NodeConfig config =
+                inImage("listeners=SASL_PLAINTEXT://a:9092 log.dir=/data", "").parse();
+
+        assertThat(config.listeners().clients()).containsExactly(Listener.parse("SASL_PLAINTEXT://a:9092"));
+        assertThat(config.listeners().advertised()).isEqualTo(config.listeners().clients());
+        assertThat(List.of(config.listeners().controller(), config.listeners().interBroker()))
+                .allMatch(address -> address.host().equals("127.0.0.1"));
+        assertThat(config.log().directories()).containsExactly(Path.of("/data"));
+    }
+
+    @Test
+    void securedClusterStillReachesItsPeers() throws Exception {
+        NodeConfig.Listeners listeners = inImage(
+                        "listeners=SASL_PLAINTEXT://a:9092 controller.quorum.voters=1@a:9093,2@b:9093 inter.broker.listener=a:9095",
+                        "")
+                .parse()
+                .listeners();
+
+        assertThat(listeners.controller()).isEqualTo(HostPort.parse("0.0.0.0:9093"));
+        assertThat(listeners.interBrokerAdvertised()).isEqualTo(HostPort.parse("a:9095"));
+    }
+
+    @Test
+    void dataInTheImagesVolumeIsNotAbandoned() throws Exception {
+        Files.createFile(directory.resolve("meta.properties"));
+        NodeConfigSources sources = inImage("", "KAFKA_LOG_DIRS=/elsewhere");
+
+        assertThat(sources.parse().log().directories()).containsExactly(directory);
+        assertThat(sources.warnings()).singleElement().asString().startsWith("event=log_dirs_kept");
+        assertThat(inImage("", "BRAID_LOG_DIRS=/elsewhere").parse().log().directories())
+                .containsExactly(Path.of("/elsewhere"));
+    }
+
+    @Test
+    void kafkaVariablesRankBetweenTheFileAndBraidVariables() throws Exception {
+        NodeConfigSources sources = inImage(
+                "num.partitions=2 broker.rack=file log.dirs=/data",
+                "KAFKA_NUM_PARTITIONS=3 KAFKA_CFG_NODE_ID=7 KAFKA_BROKER_RACK=kafka BRAID_BROKER_RACK=braid KAFKA_LOG_DIR=/logs");
+
+        assertThat(sources.texts())
+                .isEqualTo(Map.of("num.partitions", "3", "node.id", "7", "broker.rack", "braid", "log.dirs", "/data"));
+        assertThat(sources.warnings())
+                .containsExactly(
+                        "event=variables_unused variables=\"KAFKA_BROKER_RACK KAFKA_LOG_DIR\" see=docs/reference/configuration.md",
+                        "event=file_overridden_by_variables keys=\"broker.rack num.partitions\"");
+    }
+
+    @Test
+    void variablesFollowTheConventionsOfKafkasImages() throws Exception {
+        Path password = Files.writeString(directory.resolve("password"), "secret\n");
+
+        assertThat(inImage(
+                                "",
+                                "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___256_SASL_JAAS_CONFIG=x KAFKA_SSL_KEYSTORE_FILENAME=a.jks"
+                                        + " KAFKA_ADVERTISED_LISTENERS=SASL_SSL://a:1,B://[::1]:2 KAFKA_SSL_KEY_CREDENTIALS="
+                                        + password)
+                        .texts())
+                .containsEntry("listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config", "x")
+                .containsEntry("listeners", "SASL_SSL://0.0.0.0:1,B://0.0.0.0:2")
+                .containsEntry("ssl.keystore.location", "/etc/kafka/secrets/a.jks")
+                .containsEntry("ssl.key.password", "secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "KAFKA_PORT, tcp://10.0.0.1:9092",
+        "KAFKA_PORT_9092_TCP_ADDR, 10.0.0.1",
+        "KAFKA_SSL_SERVICE_HOST, 10.0.0.1",
+        "KAFKA_ZOOKEEPER_CONNECT, zk:2181",
+        "KAFKA_OPTS, -javaagent:/missing.jar",
+        "KAFKA_HEAP_OPTS, -Xmx1g",
+        "KAFKA_HOME, /opt/kafka",
+        "KAFKA_SASL_PASSWORD, secret",
+        "KAFKA_SECURITY_PROTOCOL, SASL_SSL",
+        "KAFKA_LISTENERS, ''"
+    })
+    void variableThatIsNoBrokerSettingIsOnlyNamedInTheLog(String name, String value) throws Exception {
+        NodeConfigSources sources = inImage("", name + "=" + value);
+
+        assertThat(sources.parse().values().given())
+                .isEqualTo(inImage("", "").parse().values().given());
+        assertThat(sources.warnings())
+                .containsExactly(
+                        "event=variables_unused variables=\"" + name + "\" see=docs/reference/configuration.md");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "'' | KAFKA_AUTHORIZER_CLASS_NAME=my.Authorizer | KAFKA_AUTHORIZER_CLASS_NAME=my.Authorizer: must be",
+                "'' | KAFKA_PRINCIPAL_BUILDER_CLASS=my.Builder | KAFKA_PRINCIPAL_BUILDER_CLASS=(hidden)",
+                "'' | KAFKA_LISTENER_NAME_A_SSL_KEY_PASWORD=secret | KAFKA_LISTENER_NAME_A_SSL_KEY_PASWORD=(hidden)",
+                "'' | KAFKA_SSL_KEY_CREDENTIALS=secret | must name a readable file in /etc/kafka/secrets",
+                "'' | KAFKA_LISTENERS=SSL://a:1 BRAID_LISTENERS=PLAINTEXT://a:1 | configured in the KAFKA_* variables",
+                "listeners=SSL://a:1 | KAFKA_LISTENERS=PLAINTEXT://a:1 | configured in the configuration file",
+                "security.inter.broker.protocol=SSL inter.broker.listener=a:1 | '' | inter.broker.listener has neither",
+                "'' | " + KAFKA_NODE + "KAFKA_LISTENERS=PLAINTEXT://a:1,CONTROLLER://a:2"
+                        + " KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:SSL | controller.listener has neither"
+            })
+    void securitySettingThatCannotBeHonoredPreventsTheStart(String file, String variables, String message) {
+        assertThatThrownBy(() -> inImage(file, variables).parse())
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("=secret");
+    }
+
+    @Test
+    void composeFileForOneKafkaNodeMayGivePort9094ToClients() throws Exception {
+        NodeConfig config = inImage(
+                        "",
+                        KAFKA_NODE + "KAFKA_LISTENERS=SASL_PLAINTEXT://0.0.0.0:9094,CONTROLLER://:9093"
+                                + " KAFKA_ADVERTISED_LISTENERS=SASL_PLAINTEXT://a:9094 KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093"
+                                + " KAFKA_SECURITY_INTER_BROKER_PROTOCOL=SASL_PLAINTEXT")
+                .parse();
+
+        assertThat(config.listeners().clients()).containsExactly(Listener.parse("SASL_PLAINTEXT://0.0.0.0:9094"));
+        assertThat(config.quorum().voters()).isEmpty();
+        assertThat(config.listeners().interBroker().host()).isEqualTo("127.0.0.1");
+    }
+
+    @Test
+    void composeFileForAKafkaClusterGivesTheInterBrokerAddress() throws Exception {
+        NodeConfig config = inImage(
+                        "",
+                        KAFKA_NODE + "KAFKA_LISTENERS=HOST://:9095,INNER://:19092,CONTROLLER://:29093"
+                                + " KAFKA_ADVERTISED_LISTENERS=HOST://localhost:9095,INNER://a:19092"
+                                + " KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:29093,2@b:29093 KAFKA_INTER_BROKER_LISTENER_NAME=INNER"
+                                + " KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:29093")
+                .parse();
+
+        assertThat(config.listeners().controller()).isEqualTo(HostPort.parse(":29093"));
+        assertThat(config.listeners().interBroker()).isEqualTo(HostPort.parse("0.0.0.0:0"));
+        assertThat(config.listeners().interBrokerAdvertised()).isEqualTo(HostPort.parse("a:0"));
+    }
+
+    @Test
+    void kafkaListenerWithoutAHostAdvertisesTheMachinesName() throws Exception {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getCanonicalHostName();
+        } catch (UnknownHostException e) {
+            host = Assumptions.abort("the machine's name does not resolve");
+        }
+
+        NodeConfig config = NodeConfig.parse(
+                Map.of("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093", "controller.listener.names", "CONTROLLER"));
+
+        assertThat(config.listeners().advertised())
+                .containsExactly(new Listener("PLAINTEXT", new HostPort(host, 9092)));
+    }
+
+    private NodeConfigSources withJaasFile(String text, Map<String, String> settings) throws IOException {
+        Properties system = new Properties();
+        system.setProperty(
+                JaasFile.PROPERTY,
+                Files.writeString(directory.resolve("jaas.conf"), text).toString());
+        return new NodeConfigSources().settings(settings).systemProperties(system);
+    }
+
+    @Test
+    void jaasFileHasKafkasPrecedence() throws Exception {
+        NodeConfig config = withJaasFile(
+                        "KafkaServer { org.apache.kafka.common.security.scram.ScramLoginModule required user_x=\"x\";\n"
+                                + PLAIN_MODULE + "user_all=\"a\\\"b\\\\c;\"; };\n"
+                                + "b.KafkaServer { " + PLAIN_MODULE + "user_b=\"b\"; };",
+                        Map.of(
+                                "listeners", "A://h:1,B://h:2,C://h:3",
+                                "listener.security.protocol.map", "A:SASL_PLAINTEXT,B:SASL_PLAINTEXT,C:SASL_PLAINTEXT",
+                                "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
+                                "listener.name.c.plain.sasl.jaas.config", PLAIN_MODULE + "user_c=\"c\";"))
+                .parse();
+
+        assertThat(config.listeners().clients().stream().map(listener -> plainOptions(config, listener)))
+                .containsExactly(Map.of("user_all", "a\"b\\c;"), Map.of("user_b", "b"), Map.of("user_c", "c"));
+    }
+
+    private static Map<String, Object> plainOptions(NodeConfig config, Listener listener) {
+        Password text =
+                new Password(ListenerConfig.of(config.values(), listener).get(SaslKeys.JAAS, "PLAIN"));
+        return Map.copyOf(JaasContext.loadServerContext(
+                        new ListenerName(listener.name()), "PLAIN", Map.of("plain.sasl.jaas.config", text))
+                .configurationEntries()
+                .get(0)
+                .getOptions());
+    }
+
+    @Test
+    void invalidJaasFilePreventsTheStartOnlyIfAListenerNeedsIt() throws Exception {
+        String invalid = "KafkaServer {\n" + PLAIN_MODULE + "user_a \"secret\"; };";
+        NodeConfigSources open = withJaasFile(invalid, Map.of());
+        NodeConfigSources sasl =
+                withJaasFile(invalid, Map.of("listeners", "SASL_PLAINTEXT://h:1", "sasl.enabled.mechanisms", "PLAIN"));
+
+        open.parse();
+
+        assertThat(open.warnings()).singleElement().asString().startsWith("event=jaas_file_unused");
+        assertThatThrownBy(sasl::parse).hasMessageEndingWith("the JAAS file is invalid in line 2");
+    }
+}

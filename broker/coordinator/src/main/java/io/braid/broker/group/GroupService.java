@@ -1,0 +1,174 @@
+package io.braid.broker.group;
+
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.CoordinatorPartition;
+import io.braid.broker.coordinator.CoordinatorPartitions;
+import io.braid.broker.coordinator.CoordinatorTimer;
+import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.replication.HighWatermarks;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.transaction.TransactionJoins;
+import io.braid.broker.transaction.TransactionalOffsets;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
+import io.braid.image.TopicImage;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Everything about groups on one node, put together. {@link #apply} is called by one thread at a time, the rest by any.
+ */
+public final class GroupService implements TransactionalOffsets, AutoCloseable {
+    /**
+     * What the node gives.
+     *
+     * @param logs of the partitions of the offsets topic
+     * @param joins how offsets get into transactions
+     * @param timer closed with the service
+     * @param clockMs the clock that the shard threads use
+     * @param background threads for assignments
+     */
+    public record Node(
+            int nodeId,
+            ConfigValues values,
+            PoolPolicy pools,
+            MetadataSource metadata,
+            Function<TopicImage, CoordinatorLog> logs,
+            TransactionJoins joins,
+            CoordinatorTimer timer,
+            LongSupplier clockMs,
+            Executor background,
+            CoordinatorMemory memory,
+            GroupEvents events) {}
+
+    private static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
+
+    private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
+    private final GroupCoordinator coordinator;
+    private final GroupCensusTaker census;
+    private final LagHistory lags = new LagHistory();
+    private volatile HighWatermarks leaders =
+            (broker, partitions) -> CompletableFuture.failedFuture(new IOException("the node is being started"));
+    private boolean renewed;
+
+    public GroupService(Node node, ConsumerProtocol consumerProtocol) {
+        GroupConfig config = config(node.values());
+        RecordCodec codec = new RecordCodec(consumerProtocol, node.metadata()::image);
+        MetadataSource metadata = node.metadata();
+        partitions = new CoordinatorPartitions<>(
+                TOPIC,
+                node.timer(),
+                node.nodeId(),
+                metadata::image,
+                (topic, partition) -> new CoordinatorPartition<>(
+                        TOPIC,
+                        partition,
+                        node.logs().apply(topic),
+                        node.memory(),
+                        account -> new GroupCore(
+                                consumerProtocol, config, Uuid::randomUuid, account, node.events()::rebalanced),
+                        codec,
+                        metadata::image,
+                        node.background(),
+                        node.events()));
+        census = new GroupCensusTaker(partitions);
+        CoordinatorTopic offsetsTopic = new CoordinatorTopic(
+                TOPIC,
+                metadata,
+                new CoordinatorTopic.Plan(
+                        node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
+                        node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
+                        node.pools()));
+        coordinator = new GroupCoordinator(
+                partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins(), node.clockMs());
+    }
+
+    public GroupCoordinator coordinator() {
+        return coordinator;
+    }
+
+    public LagHistory lagHistory() {
+        return lags;
+    }
+
+    /** Returns the source of high watermarks, which fails every request until {@link #measureBy} is called. */
+    public HighWatermarks highWatermarks() {
+        return (broker, partitions) -> leaders.ask(broker, partitions);
+    }
+
+    @Override
+    public void end(int partition, TransactionEnd end, Consumer<Errors> answer) {
+        partitions
+                .get(partition)
+                .ifPresentOrElse(
+                        here -> here.submit(new EndOffsets(end, new Reply<>() {
+                            @Override
+                            public void send(Errors error) {
+                                answer.accept(error);
+                            }
+
+                            @Override
+                            public void fail(Errors error) {
+                                answer.accept(error);
+                            }
+                        })),
+                        () -> answer.accept(Errors.NOT_COORDINATOR));
+    }
+
+    /** Follows an image that the shards have applied, and what has changed by it. */
+    public void apply(ClusterImage image, Optional<ImageChanges> changes) {
+        partitions.apply(image);
+        if (!renewed && image.metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS) {
+            renewed = true;
+            partitions.forEach(CoordinatorPartition::renew);
+        }
+        changes.map(ImageChanges::topicsDeleted)
+                .filter(topics -> !topics.isEmpty())
+                .ifPresent(topics -> partitions.forEach(
+                        one -> one.decide((core, now, nowMs) -> core.onTopicsDeleted(topics, now, nowMs))));
+    }
+
+    /** Says whom to ask how far partitions can be read. Nobody is asked before. */
+    public void measureBy(HighWatermarks leadersOfData) {
+        leaders = leadersOfData;
+    }
+
+    /** Counts groups and measures their lag; fails while a partition is being loaded. Any thread; does not block. */
+    public CompletableFuture<GroupCensus> census() {
+        return census.take(leaders).thenApply(taken -> {
+            lags.add(taken, System.currentTimeMillis());
+            return taken;
+        });
+    }
+
+    @Override
+    public void close() {
+        partitions.close();
+    }
+
+    private static GroupConfig config(ConfigValues values) {
+        return new GroupConfig(
+                values.get(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS),
+                values.get(CoordinatorKeys.MAX_SESSION_TIMEOUT_MS),
+                values.get(CoordinatorKeys.INITIAL_REBALANCE_DELAY_MS),
+                values.get(CoordinatorKeys.MAX_SIZE),
+                values.get(CoordinatorKeys.OFFSETS_RETENTION_MINUTES) * 60_000L,
+                values.get(CoordinatorKeys.OFFSETS_CHECK_INTERVAL_MS),
+                values.get(CoordinatorKeys.OFFSET_METADATA_MAX_BYTES));
+    }
+}

@@ -1,0 +1,179 @@
+package io.braid.broker.group;
+
+import io.braid.broker.group.GroupStretch.Committed;
+import io.braid.broker.group.assignment.PartitionRanges;
+import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.page.GroupPartitionsResponse;
+import io.braid.protocol.page.TopicPlace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The partitions of a group in one page: those that have a committed offset or a member, in the order of topics and partitions. It costs
+ * its own size, and a look at each topic that a member has. Used by one thread.
+ */
+public final class GroupWindow {
+    private static final int NONE = GroupPartitionsResponse.NONE;
+    /** Comes before all characters that names have, and is none of them: a name with it behind is the next one's lower bound. */
+    private static final char BEHIND = '!';
+
+    /**
+     * A partition of the page.
+     *
+     * @param committed offset, or -1
+     * @param member index in the holdings of the stretch, or -1
+     */
+    public record Row(TopicImage topic, int partition, long committed, int member) {}
+
+    /** What members have of one topic. */
+    private record Held(int member, PartitionRanges partitions) {}
+
+    /** A topic that may be in the page. */
+    private static final class Candidate {
+        final TopicImage topic;
+        final List<Held> held = new ArrayList<>();
+        Optional<Committed> committed = Optional.empty();
+
+        Candidate(TopicImage topic) {
+            this.topic = topic;
+        }
+    }
+
+    private final TopicPlace from;
+    private final int max;
+    private final TreeMap<String, Candidate> candidates = new TreeMap<>();
+    private final List<Row> rows = new ArrayList<>();
+    private long size; // partitions of all candidates from the beginning of the page on
+    private boolean more; // topics behind the candidates
+    private TopicPlace next = TopicPlace.START;
+
+    /** @param max partitions that are looked at */
+    private GroupWindow(TopicPlace from, int max) {
+        this.from = from;
+        this.max = max;
+    }
+
+    /**
+     * Makes a page.
+     *
+     * @param stretch what the group's partition of the offsets topic told for the same place, size and visible topics
+     * @param max partitions that are looked at
+     * @param visible which topics may be shown, by name
+     */
+    public static GroupWindow of(
+            GroupStretch stretch, TopicPlace from, int max, ClusterImage image, Predicate<String> visible) {
+        GroupWindow window = new GroupWindow(from, max);
+        for (Committed committed : stretch.topics()) {
+            window.candidate(committed.topic()).committed = Optional.of(committed);
+        }
+        List<Holding> holdings = stretch.holdings();
+        for (int i = 0; i < holdings.size(); i++) {
+            int member = i;
+            PartitionSet has = holdings.get(i).partitions().apply(image);
+            has.forEach((id, partitions) -> image.topic(id)
+                    .filter(topic -> visible.test(topic.name()))
+                    .ifPresent(topic -> window.add(topic, member, partitions)));
+        }
+        window.walk(stretch.end());
+        return window;
+    }
+
+    private void add(TopicImage topic, int member, PartitionRanges partitions) {
+        if (topic.name().compareTo(from.topic()) < 0) {
+            return;
+        }
+        if (size >= max && topic.name().compareTo(candidates.lastKey()) > 0) {
+            more = true;
+            return;
+        }
+        candidate(topic).held.add(new Held(member, partitions));
+        while (size - width(candidates.lastEntry().getValue().topic) >= max) {
+            size -= width(candidates.pollLastEntry().getValue().topic);
+            more = true;
+        }
+    }
+
+    private Candidate candidate(TopicImage topic) {
+        return candidates.computeIfAbsent(topic.name(), name -> {
+            size += width(topic);
+            return new Candidate(topic);
+        });
+    }
+
+    private int width(TopicImage topic) {
+        return Math.max(1, topic.partitionCount() - from.firstPartitionOf(topic.name()));
+    }
+
+    /** Fills the rows, up to {@code end} at most. */
+    private void walk(TopicPlace end) {
+        int room = max;
+        String passed = from.topic();
+        next = end;
+        for (Candidate candidate : candidates.values()) {
+            String name = candidate.topic.name();
+            int first = from.firstPartitionOf(name);
+            if (room == 0) {
+                next = new TopicPlace(name, 0);
+                return;
+            }
+            if (!end.isStart() && new TopicPlace(name, first).compareTo(end) >= 0) {
+                return;
+            }
+            int count = candidate.topic.partitionCount();
+            int last = (int) Math.min(count, (long) first + room);
+            if (name.equals(end.topic())) {
+                last = Math.min(last, end.partition());
+            }
+            add(candidate, first, last);
+            if (last < count) {
+                next = new TopicPlace(name, last);
+                return;
+            }
+            room -= Math.max(1, last - first);
+            passed = name;
+        }
+        if (more) {
+            next = new TopicPlace(passed + BEHIND, 0);
+        }
+    }
+
+    private void add(Candidate candidate, int first, int end) {
+        if (end <= first) {
+            return;
+        }
+        int[] members = new int[end - first];
+        long[] offsets = new long[end - first];
+        Arrays.fill(members, NONE);
+        Arrays.fill(offsets, NONE);
+        for (Held held : candidate.held) {
+            held.partitions()
+                    .intersect(PartitionRanges.of(first, end))
+                    .forEach(partition -> members[partition - first] = held.member());
+        }
+        candidate.committed.ifPresent(committed -> {
+            for (int i = 0; i < committed.partitions().length && committed.partitions()[i] < end; i++) {
+                offsets[committed.partitions()[i] - first] = committed.offsets()[i];
+            }
+        });
+        for (int i = 0; i < members.length; i++) {
+            if (members[i] != NONE || offsets[i] != NONE) {
+                rows.add(new Row(candidate.topic, first + i, offsets[i], members[i]));
+            }
+        }
+    }
+
+    public List<Row> rows() {
+        return rows;
+    }
+
+    /** Where the next page begins; {@link TopicPlace#START} when there is none. */
+    public TopicPlace next() {
+        return next;
+    }
+}

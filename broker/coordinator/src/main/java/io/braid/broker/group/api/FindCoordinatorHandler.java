@@ -1,0 +1,133 @@
+package io.braid.broker.group.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.coordinator.Coordinator;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.GatewayView;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * FindCoordinator, of one key or of several (KIP-699): of groups and of transactional ids. Makes their topics when it is first asked.
+ */
+public final class FindCoordinatorHandler
+        implements AnsweringHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
+    private static final int BATCHED = 4;
+    private static final byte GROUP = 0;
+    private static final byte TRANSACTION = 1;
+    private static final byte SHARE = 2;
+
+    private final GroupCoordinator groups;
+    private final TransactionCoordinator transactions;
+    private final Authorizer authorizer;
+    private final Function<String, Optional<GatewayView.Node>> gateways;
+
+    /** @param gateways the node that clients of a listener see in place of all brokers, if they do */
+    public FindCoordinatorHandler(
+            GroupCoordinator groups,
+            TransactionCoordinator transactions,
+            Authorizer authorizer,
+            Function<String, Optional<GatewayView.Node>> gateways) {
+        this.groups = groups;
+        this.transactions = transactions;
+        this.authorizer = authorizer;
+        this.gateways = gateways;
+    }
+
+    @Override
+    public CompletableFuture<FindCoordinatorResponseData> answer(
+            Caller caller, short version, FindCoordinatorRequestData request) {
+        List<String> keys = keys(version, request);
+        Errors refusal =
+                switch (request.keyType()) {
+                    case GROUP -> Errors.NONE;
+                    case TRANSACTION -> transactions.isEnabled() ? Errors.NONE : Errors.UNSUPPORTED_VERSION;
+                    case SHARE -> Errors.UNSUPPORTED_VERSION;
+                    default -> Errors.INVALID_REQUEST;
+                };
+        if (refusal != Errors.NONE) {
+            return CompletableFuture.completedFuture(failure(version, request, refusal));
+        }
+        boolean ofGroups = request.keyType() == GROUP;
+        ResourceType resource = ofGroups ? ResourceType.GROUP : ResourceType.TRANSACTIONAL_ID;
+        Errors forbidden = ofGroups ? Errors.GROUP_AUTHORIZATION_FAILED : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        Optional<GatewayView.Node> gateway = gateways.apply(caller.listener());
+        String listener = gateway.isPresent() ? ReplicationApis.LISTENER : caller.listener(); // that all brokers have
+        CompletableFuture<List<Coordinator>> coordinators =
+                ofGroups ? groups.find(keys, listener) : transactions.find(keys, listener);
+        return coordinators.thenApply(found -> {
+            List<FindCoordinatorResponseData.Coordinator> rows = new ArrayList<>();
+            for (int i = 0; i < keys.size(); i++) {
+                String key = keys.get(i);
+                rows.add(
+                        authorizer.allows(caller, AclOperation.DESCRIBE, resource, key)
+                                ? row(key, shown(found.get(i), gateway))
+                                : failed(key, forbidden));
+            }
+            return response(version, rows);
+        });
+    }
+
+    @Override
+    public FindCoordinatorResponseData failure(short version, FindCoordinatorRequestData request, Errors error) {
+        return response(
+                version,
+                keys(version, request).stream().map(key -> failed(key, error)).toList());
+    }
+
+    private static List<String> keys(short version, FindCoordinatorRequestData request) {
+        return version >= BATCHED ? request.coordinatorKeys() : List.of(request.key());
+    }
+
+    private static Coordinator shown(Coordinator found, Optional<GatewayView.Node> gateway) {
+        return gateway.filter(node -> found.error() == Errors.NONE)
+                .map(node -> new Coordinator(Errors.NONE, node.id(), node.host(), node.port()))
+                .orElse(found);
+    }
+
+    private static FindCoordinatorResponseData.Coordinator row(String key, Coordinator found) {
+        return found.error() != Errors.NONE
+                ? failed(key, found.error())
+                : new FindCoordinatorResponseData.Coordinator()
+                        .setKey(key)
+                        .setNodeId(found.nodeId())
+                        .setHost(found.host())
+                        .setPort(found.port());
+    }
+
+    private static FindCoordinatorResponseData.Coordinator failed(String key, Errors error) {
+        return new FindCoordinatorResponseData.Coordinator()
+                .setKey(key)
+                .setNodeId(-1)
+                .setHost("")
+                .setPort(-1)
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message());
+    }
+
+    private static FindCoordinatorResponseData response(
+            short version, List<FindCoordinatorResponseData.Coordinator> rows) {
+        if (version >= BATCHED) {
+            return new FindCoordinatorResponseData().setCoordinators(rows);
+        }
+        FindCoordinatorResponseData.Coordinator only = rows.get(0);
+        return new FindCoordinatorResponseData()
+                .setErrorCode(only.errorCode())
+                .setErrorMessage(only.errorMessage())
+                .setNodeId(only.nodeId())
+                .setHost(only.host())
+                .setPort(only.port());
+    }
+}

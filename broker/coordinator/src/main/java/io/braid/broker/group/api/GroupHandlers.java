@@ -1,0 +1,38 @@
+package io.braid.broker.group.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.GroupService;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.protocol.page.PageApis;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Registers the handlers of all group APIs except FindCoordinator, which also serves transactions. */
+public record GroupHandlers(GroupService groups, MetadataSource metadata, Authorizer authorizer, Executor background) {
+    public void addTo(HandlerTable.Builder table) {
+        GroupCoordinator coordinator = groups.coordinator();
+        table.kafka(ApiKeys.JOIN_GROUP, new JoinGroupHandler(coordinator, authorizer))
+                .kafka(ApiKeys.SYNC_GROUP, new SyncGroupHandler(coordinator, authorizer))
+                .kafka(ApiKeys.HEARTBEAT, new HeartbeatHandler(coordinator, authorizer))
+                .kafka(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(coordinator, authorizer))
+                .kafka(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatHandler(coordinator, authorizer))
+                .kafka(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(coordinator, authorizer))
+                .kafka(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, authorizer))
+                .kafka(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, authorizer))
+                .kafka(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(coordinator, authorizer))
+                .kafka(ApiKeys.LIST_GROUPS, new ListGroupsHandler(coordinator, authorizer))
+                .kafka(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(coordinator, authorizer))
+                .kafka(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(coordinator, authorizer))
+                .kafka(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(coordinator, authorizer))
+                .vendor(PageApis.api(PageApis.GROUPS), new GroupsPageHandler(coordinator, authorizer))
+                .vendor(
+                        PageApis.api(PageApis.GROUP_MEMBERS),
+                        new GroupMembersHandler(coordinator, groups.lagHistory(), authorizer))
+                .vendor(
+                        PageApis.api(PageApis.GROUP_PARTITIONS),
+                        new GroupPartitionsHandler(
+                                coordinator, metadata, authorizer, groups.highWatermarks(), background));
+    }
+}

@@ -1,0 +1,40 @@
+package io.braid.broker.group.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.protocol.page.GroupsPageRequest;
+import io.braid.protocol.page.GroupsPageResponse;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** ListGroupsPage: ListGroups in pages, and by a prefix. */
+public final class GroupsPageHandler implements AnsweringHandler<GroupsPageRequest, GroupsPageResponse> {
+    private final GroupCoordinator groups;
+    private final Authorizer authorizer;
+
+    public GroupsPageHandler(GroupCoordinator groups, Authorizer authorizer) {
+        this.groups = groups;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<GroupsPageResponse> answer(Caller caller, short version, GroupsPageRequest request) {
+        if (authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE)) {
+            return groups.page(request);
+        }
+        return new VisibleGroups(
+                        after -> groups.page(
+                                new GroupsPageRequest(request.prefix(), after, request.states(), request.types())),
+                        id -> GroupAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, id),
+                        GroupCoordinator.GROUPS_A_PAGE)
+                .after(request.after());
+    }
+
+    @Override
+    public GroupsPageResponse failure(short version, GroupsPageRequest request, Errors error) {
+        return new GroupsPageResponse(error);
+    }
+}

@@ -1,0 +1,67 @@
+package io.braid.broker.group.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.AnsweringHandler;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** TxnOffsetCommit: offsets that count when the producer's transaction is committed. */
+public final class TxnOffsetCommitHandler
+        implements AnsweringHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
+    /** Older clients may crash upon COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
+    private static final int KNOWS_LOADING = 2;
+
+    private final GroupCoordinator groups;
+    private final Authorizer authorizer;
+
+    public TxnOffsetCommitHandler(GroupCoordinator groups, Authorizer authorizer) {
+        this.groups = groups;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<TxnOffsetCommitResponseData> answer(
+            Caller caller, short version, TxnOffsetCommitRequestData request) {
+        if (!authorizer.allows(caller, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
+            return CompletableFuture.completedFuture(
+                    failure(version, request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+        }
+        if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
+        }
+        Predicate<String> mayRead = GroupAccess.topics(authorizer, caller, AclOperation.READ);
+        boolean named =
+                request.topics().stream().noneMatch(topic -> topic.name().isEmpty());
+        if (named && request.topics().stream().noneMatch(topic -> mayRead.test(topic.name()))) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.TOPIC_AUTHORIZATION_FAILED));
+        }
+        return groups.commitInTransaction(request, GroupAccess.info(caller, version), mayRead);
+    }
+
+    @Override
+    public TxnOffsetCommitResponseData failure(short version, TxnOffsetCommitRequestData request, Errors error) {
+        boolean crashes = error == Errors.COORDINATOR_LOAD_IN_PROGRESS && version < KNOWS_LOADING;
+        short code = (crashes ? Errors.COORDINATOR_NOT_AVAILABLE : error).code();
+        TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
+        for (TxnOffsetCommitRequestTopic asked : request.topics()) {
+            TxnOffsetCommitResponseTopic topic =
+                    new TxnOffsetCommitResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
+            asked.partitions().forEach(partition -> topic.partitions()
+                    .add(new TxnOffsetCommitResponsePartition()
+                            .setPartitionIndex(partition.partitionIndex())
+                            .setErrorCode(code)));
+            answer.topics().add(topic);
+        }
+        return answer;
+    }
+}

@@ -1,0 +1,89 @@
+package io.braid.broker.group.consumer;
+
+import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.image.ClusterImage;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToIntFunction;
+
+/**
+ * Settings of groups of the consumer protocol. A group may override session timeout and the intervals.
+ *
+ * @param sessionTimeoutMs group.consumer.session.timeout.ms
+ * @param heartbeatIntervalMs group.consumer.heartbeat.interval.ms
+ * @param assignmentIntervalMs group.consumer.assignment.interval.ms, as an image says it: it may be altered at run time
+ * @param maxSize group.consumer.max.size, members of a group
+ * @param assignors group.consumer.assignors; the first is the default
+ * @param migration group.consumer.migration.policy
+ * @param inlineCost an assignment that costs no more, in members, topics and ranges, is made where it is asked for; a
+ *     dearer one on another thread
+ */
+public record ConsumerGroupConfig(
+        int sessionTimeoutMs,
+        int heartbeatIntervalMs,
+        ToIntFunction<ClusterImage> assignmentIntervalMs,
+        int maxSize,
+        List<String> assignors,
+        MigrationPolicy migration,
+        int inlineCost) {
+
+    public static final ConsumerGroupConfig DEFAULT = new ConsumerGroupConfig(
+            45_000,
+            5_000,
+            image -> 1_000,
+            Integer.MAX_VALUE,
+            List.of(UniformAssignor.NAME, RangeAssignor.NAME),
+            MigrationPolicy.BIDIRECTIONAL,
+            4_096);
+
+    public ConsumerGroupConfig {
+        assignors = List.copyOf(assignors);
+        if (assignors.isEmpty()
+                || assignors.stream().anyMatch(name -> Assignor.named(name).isEmpty())) {
+            throw new IllegalArgumentException("assignors=" + assignors);
+        }
+    }
+
+    /** Whether groups change their protocol when members of the other come in, or the last of one leaves. */
+    public enum MigrationPolicy {
+        BIDIRECTIONAL(true, true),
+        UPGRADE(true, false),
+        DOWNGRADE(false, true),
+        DISABLED(false, false);
+
+        private final boolean upgrades;
+        private final boolean downgrades;
+
+        MigrationPolicy(boolean upgrades, boolean downgrades) {
+            this.upgrades = upgrades;
+            this.downgrades = downgrades;
+        }
+
+        /** Classic groups become consumer groups when a member of the consumer protocol joins. */
+        public boolean upgrades() {
+            return upgrades;
+        }
+
+        /** Consumer groups become classic groups when the last member of the consumer protocol leaves. */
+        public boolean downgrades() {
+            return downgrades;
+        }
+    }
+
+    public static ConsumerGroupConfig of(ConfigValues values, int nodeId) {
+        BrokerConfigs brokerConfigs = new BrokerConfigs(values);
+        String policy = values.get(CoordinatorKeys.CONSUMER_MIGRATION_POLICY).toUpperCase(Locale.ROOT);
+        return new ConsumerGroupConfig(
+                values.get(CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS),
+                values.get(CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS),
+                image -> brokerConfigs.effective(
+                        CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS, DynamicConfigs.of(image, nodeId)),
+                values.get(CoordinatorKeys.CONSUMER_MAX_SIZE),
+                values.get(CoordinatorKeys.CONSUMER_ASSIGNORS),
+                MigrationPolicy.valueOf(policy),
+                DEFAULT.inlineCost());
+    }
+}

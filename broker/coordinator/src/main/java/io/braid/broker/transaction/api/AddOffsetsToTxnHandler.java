@@ -1,0 +1,70 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
+import io.braid.image.TopicImage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** AddOffsetsToTxn: an older client is going to commit offsets of a group in its transaction. */
+public final class AddOffsetsToTxnHandler
+        implements AnsweringHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
+    private static final int KNOWS_FENCED = 2;
+
+    private final TransactionCoordinator transactions;
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+
+    public AddOffsetsToTxnHandler(TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer) {
+        this.transactions = transactions;
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<AddOffsetsToTxnResponseData> answer(
+            Caller caller, short version, AddOffsetsToTxnRequestData request) {
+        Optional<TopicImage> offsets = metadata.image().topic(Topic.GROUP_METADATA_TOPIC_NAME);
+        Errors refusal = Errors.NONE;
+        if (!TransactionAccess.allows(authorizer, caller, AclOperation.WRITE, request.transactionalId())) {
+            refusal = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        } else if (!authorizer.allows(caller, AclOperation.READ, ResourceType.GROUP, request.groupId())) {
+            refusal = Errors.GROUP_AUTHORIZATION_FAILED;
+        } else if (request.transactionalId().isEmpty()) {
+            refusal = Errors.INVALID_REQUEST;
+        } else if (offsets.isEmpty()) {
+            refusal = Errors.COORDINATOR_NOT_AVAILABLE; // made when the group's coordinator is looked for
+        }
+        if (refusal != Errors.NONE) {
+            return CompletableFuture.completedFuture(failure(version, request, refusal));
+        }
+        Participant group = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), offsets.get()));
+        return transactions
+                .add(
+                        request.transactionalId(),
+                        new Producer(request.producerId(), request.producerEpoch()),
+                        List.of(group),
+                        false)
+                .thenApply(error -> failure(version, request, error));
+    }
+
+    @Override
+    public AddOffsetsToTxnResponseData failure(short version, AddOffsetsToTxnRequestData request, Errors error) {
+        return new AddOffsetsToTxnResponseData()
+                .setErrorCode(TransactionAccess.forVersion(error, version, KNOWS_FENCED)
+                        .code());
+    }
+}

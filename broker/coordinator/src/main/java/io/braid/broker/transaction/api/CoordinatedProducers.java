@@ -1,0 +1,52 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.TransactionalProducers;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** InitProducerId with a transactional id. Two-phase commit (KIP-939) is refused as Kafka does where it is switched off. */
+public final class CoordinatedProducers implements TransactionalProducers {
+    private final TransactionCoordinator transactions;
+
+    public CoordinatedProducers(TransactionCoordinator transactions) {
+        this.transactions = transactions;
+    }
+
+    @Override
+    public CompletableFuture<InitProducerIdResponseData> init(Caller caller, InitProducerIdRequestData request) {
+        Errors refusal = refusal(request);
+        if (refusal != Errors.NONE) {
+            return CompletableFuture.failedFuture(refusal.exception());
+        }
+        Optional<Producer> as = request.producerId() == RecordBatch.NO_PRODUCER_ID
+                ? Optional.empty()
+                : Optional.of(new Producer(request.producerId(), request.producerEpoch()));
+        return transactions
+                .init(request.transactionalId(), caller.principal().toString(), request.transactionTimeoutMs(), as)
+                .thenApply(producer -> new InitProducerIdResponseData()
+                        .setProducerId(producer.id())
+                        .setProducerEpoch(producer.epoch()));
+    }
+
+    private Errors refusal(InitProducerIdRequestData request) {
+        if (!transactions.isEnabled()) {
+            return Errors.UNSUPPORTED_VERSION; // brokers of an older release are in the cluster
+        }
+        if (request.keepPreparedTxn()) {
+            return Errors.UNSUPPORTED_VERSION;
+        }
+        if (request.enable2Pc()) {
+            return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        }
+        int length = request.transactionalId().getBytes(StandardCharsets.UTF_8).length;
+        return length > Short.MAX_VALUE ? Errors.INVALID_REQUEST : Errors.NONE;
+    }
+}

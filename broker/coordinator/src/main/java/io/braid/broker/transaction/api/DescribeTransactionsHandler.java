@@ -1,0 +1,111 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ChargedRows;
+import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.broker.transaction.OpenPartition;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicDataCollection;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.protocol.Errors;
+
+/** DescribeTransactions: state and partitions of transactional ids. The partitions are asked of the shards that take part. */
+public final class DescribeTransactionsHandler
+        implements ChargingHandler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
+    private final TransactionCoordinator transactions;
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+
+    public DescribeTransactionsHandler(
+            TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer) {
+        this.transactions = transactions;
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<DescribeTransactionsResponseData> answer(
+            Caller caller, short version, DescribeTransactionsRequestData request, ResponseMemory memory) {
+        return ChargedRows.collect(
+                        request.transactionalIds(),
+                        id -> id,
+                        id -> describe(caller, id)
+                                .exceptionally(thrown -> failed(id, TransactionAccess.errorOf(thrown))),
+                        memory,
+                        version)
+                .thenApply(states -> new DescribeTransactionsResponseData().setTransactionStates(states));
+    }
+
+    private CompletableFuture<TransactionState> describe(Caller caller, String id) {
+        if (!TransactionAccess.allows(authorizer, caller, AclOperation.DESCRIBE, id)) {
+            return CompletableFuture.completedFuture(failed(id, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+        }
+        if (id.isEmpty()) {
+            return CompletableFuture.completedFuture(failed(id, Errors.INVALID_REQUEST));
+        }
+        return transactions
+                .describe(id)
+                .thenCompose(found -> found.open()
+                        ? transactions.partitions(id).thenApply(open -> state(found, topics(caller, open)))
+                        : CompletableFuture.completedFuture(state(found, new TopicDataCollection())));
+    }
+
+    private TopicDataCollection topics(Caller caller, List<OpenPartition> open) {
+        ClusterImage image = metadata.image();
+        TopicDataCollection topics = new TopicDataCollection();
+        for (OpenPartition one : open) {
+            Optional<TopicImage> known = image.topic(one.topicId());
+            if (known.isPresent()
+                    && authorizer
+                            .quietly()
+                            .allowsOnTopic(
+                                    caller, AclOperation.DESCRIBE, known.get().name())) {
+                TopicData topic = topics.find(known.get().name());
+                if (topic == null) {
+                    topic = new TopicData().setTopic(known.get().name()).setPartitions(new ArrayList<>());
+                    topics.add(topic);
+                }
+                topic.partitions().add(one.partition());
+            }
+        }
+        return topics;
+    }
+
+    private static TransactionState state(Described found, TopicDataCollection topics) {
+        return new TransactionState()
+                .setTransactionalId(found.transactionalId())
+                .setTransactionState(found.state())
+                .setTransactionTimeoutMs(found.timeoutMs())
+                .setTransactionStartTimeMs(found.startedMs())
+                .setProducerId(found.producer().id())
+                .setProducerEpoch(found.producer().epoch())
+                .setTopics(topics);
+    }
+
+    private static TransactionState failed(String id, Errors error) {
+        return new TransactionState().setTransactionalId(id).setErrorCode(error.code());
+    }
+
+    @Override
+    public DescribeTransactionsResponseData failure(
+            short version, DescribeTransactionsRequestData request, Errors error) {
+        return new DescribeTransactionsResponseData()
+                .setTransactionStates(request.transactionalIds().stream()
+                        .map(id -> failed(id, error))
+                        .toList());
+    }
+}

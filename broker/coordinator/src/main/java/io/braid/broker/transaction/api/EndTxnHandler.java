@@ -1,0 +1,50 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** EndTxn: commits or aborts. From version 5 on each transaction has an epoch of its own, and the answer names the next (KIP-890). */
+public final class EndTxnHandler implements AnsweringHandler<EndTxnRequestData, EndTxnResponseData> {
+    private static final int KNOWS_FENCED = 2;
+    private static final int EPOCHS = 5;
+
+    private final TransactionCoordinator transactions;
+    private final Authorizer authorizer;
+
+    public EndTxnHandler(TransactionCoordinator transactions, Authorizer authorizer) {
+        this.transactions = transactions;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<EndTxnResponseData> answer(Caller caller, short version, EndTxnRequestData request) {
+        String id = request.transactionalId();
+        if (!TransactionAccess.allows(authorizer, caller, AclOperation.WRITE, id)) {
+            return CompletableFuture.completedFuture(
+                    failure(version, request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+        }
+        if (id.isEmpty()) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
+        }
+        Producer producer = new Producer(request.producerId(), request.producerEpoch());
+        return transactions
+                .end(id, producer, request.committed(), version >= EPOCHS)
+                .thenApply(next ->
+                        new EndTxnResponseData().setProducerId(next.id()).setProducerEpoch(next.epoch()));
+    }
+
+    @Override
+    public EndTxnResponseData failure(short version, EndTxnRequestData request, Errors error) {
+        return new EndTxnResponseData()
+                .setErrorCode(TransactionAccess.forVersion(error, version, KNOWS_FENCED)
+                        .code());
+    }
+}

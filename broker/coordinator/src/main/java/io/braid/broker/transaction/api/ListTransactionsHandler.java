@@ -1,0 +1,69 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.protocol.Errors;
+
+/** ListTransactions: the transactional ids that this broker coordinates, by state, producer, duration and pattern. */
+public final class ListTransactionsHandler
+        implements AnsweringHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
+    private final TransactionCoordinator transactions;
+    private final Authorizer authorizer;
+    private final LongSupplier clockMs;
+
+    public ListTransactionsHandler(TransactionCoordinator transactions, Authorizer authorizer, LongSupplier clockMs) {
+        this.transactions = transactions;
+        this.authorizer = authorizer;
+        this.clockMs = clockMs;
+    }
+
+    @Override
+    public CompletableFuture<ListTransactionsResponseData> answer(
+            Caller caller, short version, ListTransactionsRequestData request) {
+        List<String> unknown = new ArrayList<>(request.stateFilters());
+        unknown.removeIf(TransactionCoordinator::isState);
+        ListTransactionsResponseData response = new ListTransactionsResponseData().setUnknownStateFilters(unknown);
+        if (!unknown.isEmpty() && unknown.size() == request.stateFilters().size()) {
+            return CompletableFuture.completedFuture(response);
+        }
+        TransactionFilter filter;
+        try {
+            filter = TransactionFilter.of(request, clockMs.getAsLong());
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
+        }
+        return transactions.list().thenApply(all -> {
+            for (Described one : all) {
+                if (filter.test(one)
+                        && TransactionAccess.allows(
+                                authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId())) {
+                    response.transactionStates().add(state(one));
+                }
+            }
+            return response;
+        });
+    }
+
+    static TransactionState state(Described one) {
+        return new TransactionState()
+                .setTransactionalId(one.transactionalId())
+                .setProducerId(one.producer().id())
+                .setTransactionState(one.state());
+    }
+
+    @Override
+    public ListTransactionsResponseData failure(short version, ListTransactionsRequestData request, Errors error) {
+        return new ListTransactionsResponseData().setErrorCode(error.code());
+    }
+}

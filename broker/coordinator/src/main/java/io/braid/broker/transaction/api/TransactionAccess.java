@@ -1,0 +1,32 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** What the handlers of transactions have in common. */
+final class TransactionAccess {
+    private TransactionAccess() {}
+
+    static boolean allows(Authorizer authorizer, Caller caller, AclOperation operation, String transactionalId) {
+        return authorizer.allows(caller, operation, ResourceType.TRANSACTIONAL_ID, transactionalId);
+    }
+
+    /** The error that a future ended in. */
+    static Errors errorOf(Throwable thrown) {
+        return Errors.forException(
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown);
+    }
+
+    /**
+     * The error as clients of that version know it.
+     *
+     * @param knowsFenced first version that knows PRODUCER_FENCED
+     */
+    static Errors forVersion(Errors error, short version, int knowsFenced) {
+        return error == Errors.PRODUCER_FENCED && version < knowsFenced ? Errors.INVALID_PRODUCER_EPOCH : error;
+    }
+}

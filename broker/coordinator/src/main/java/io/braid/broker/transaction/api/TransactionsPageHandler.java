@@ -1,0 +1,53 @@
+package io.braid.broker.transaction.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import io.braid.protocol.page.ListPageRequest;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** ListTransactionsPage: ListTransactions in pages, in the order of the ids. */
+final class TransactionsPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
+    private final TransactionCoordinator transactions;
+    private final Authorizer authorizer;
+    private final LongSupplier clockMs;
+
+    TransactionsPageHandler(TransactionCoordinator transactions, Authorizer authorizer, LongSupplier clockMs) {
+        this.transactions = transactions;
+        this.authorizer = authorizer;
+        this.clockMs = clockMs;
+    }
+
+    @Override
+    public CompletableFuture<ListPageResponse> answer(Caller caller, short version, ListPageRequest request) {
+        TransactionFilter filter;
+        try {
+            filter = TransactionFilter.of((ListTransactionsRequestData) request.question(), clockMs.getAsLong());
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
+        }
+        // Hidden ids are excluded before the page is cut, because its last id becomes the cursor.
+        Predicate<Described> visible = one ->
+                TransactionAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId());
+        return transactions.page(request.after(), visible.and(filter)).thenApply(page -> {
+            ListTransactionsResponseData answer = new ListTransactionsResponseData();
+            page.entries().forEach(one -> answer.transactionStates().add(ListTransactionsHandler.state(one)));
+            return new ListPageResponse(PageApis.TRANSACTIONS, answer, page.next());
+        });
+    }
+
+    @Override
+    public ListPageResponse failure(short version, ListPageRequest request, Errors error) {
+        return new ListPageResponse(PageApis.TRANSACTIONS, error);
+    }
+}

@@ -1,0 +1,62 @@
+package io.braid.broker.transaction.coordinator;
+
+import io.braid.broker.peer.TransactionEndRequest.Told;
+import io.braid.broker.transaction.OpenPartition;
+import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.transaction.TransactionalOffsets;
+import io.braid.broker.transaction.TransactionalShards;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The participants that this broker leads. Thread-safe. */
+final class LocalParticipants {
+    private final TransactionalShards shards;
+    private final TransactionalOffsets offsets;
+
+    LocalParticipants(TransactionalShards shards, TransactionalOffsets offsets) {
+        this.shards = shards;
+        this.offsets = offsets;
+    }
+
+    /** What each answered, in order. */
+    CompletableFuture<List<Errors>> end(TransactionEnd end, List<Told> told) {
+        List<CompletableFuture<Errors>> answers = new ArrayList<>(told.size());
+        for (Told one : told) {
+            CompletableFuture<Errors> answer = new CompletableFuture<>();
+            Participant participant = one.participant();
+            if (participant.kind() == Participant.Kind.SHARD) {
+                shards.end(participant.id(), one.leaderEpoch(), end, answer::complete);
+            } else {
+                offsets.end(participant.id(), end, answer::complete);
+            }
+            answers.add(answer);
+        }
+        return all(answers);
+    }
+
+    /** Partitions of some shards in which a producer has something open; fails with an error of Kafka's when one is led elsewhere. */
+    CompletableFuture<List<OpenPartition>> open(long producerId, List<Integer> shardIds) {
+        List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>(shardIds.size());
+        for (int shardId : shardIds) {
+            CompletableFuture<List<OpenPartition>> answer = new CompletableFuture<>();
+            shards.open(shardId, producerId, (error, found) -> {
+                if (error == Errors.NONE) {
+                    answer.complete(found);
+                } else {
+                    answer.completeExceptionally(error.exception());
+                }
+            });
+            answers.add(answer);
+        }
+        return all(answers)
+                .thenApply(found -> found.stream().flatMap(List::stream).toList());
+    }
+
+    static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+    }
+}

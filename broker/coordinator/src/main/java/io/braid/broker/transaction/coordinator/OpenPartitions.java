@@ -1,0 +1,79 @@
+package io.braid.broker.transaction.coordinator;
+
+import io.braid.broker.peer.OpenPartitionsRequest;
+import io.braid.broker.peer.OpenPartitionsResponse;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.transaction.OpenPartition;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Finds the partitions of a transaction, which only the shards know. Thread-safe. */
+final class OpenPartitions {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final int nodeId;
+    private final Supplier<ClusterImage> image;
+    private final LocalParticipants here;
+    private final PeerCalls peers;
+
+    OpenPartitions(int nodeId, Supplier<ClusterImage> image, LocalParticipants here, PeerCalls peers) {
+        this.nodeId = nodeId;
+        this.image = image;
+        this.here = here;
+        this.peers = peers;
+    }
+
+    /**
+     * Omits the partitions of shards that have no leader or whose leader is unreachable. Fails with the retriable
+     * COORDINATOR_NOT_AVAILABLE only if a broker responds that leadership has moved.
+     */
+    CompletableFuture<List<OpenPartition>> of(TransactionState state) {
+        ClusterImage now = image.get();
+        Map<Integer, List<Integer>> byLeader = new TreeMap<>();
+        for (int id : state.participants().shards()) {
+            int leader = now.shard(id).map(ShardImage::leader).orElse(ShardImage.NO_LEADER);
+            if (leader != ShardImage.NO_LEADER) {
+                byLeader.computeIfAbsent(leader, any -> new ArrayList<>()).add(id);
+            }
+        }
+        List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>();
+        byLeader.forEach((leader, shards) -> answers.add(ask(leader, now.clusterId(), state.producerId(), shards)));
+        return LocalParticipants.all(answers).handle((found, failure) -> {
+            if (failure != null) {
+                throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+            }
+            return found.stream().flatMap(List::stream).toList();
+        });
+    }
+
+    private CompletableFuture<List<OpenPartition>> ask(
+            int leader, String clusterId, long producerId, List<Integer> shards) {
+        if (leader == nodeId) {
+            return here.open(producerId, shards);
+        }
+        return peers.ask(
+                        leader,
+                        ReplicationApis.OPEN_PARTITIONS,
+                        new OpenPartitionsRequest(clusterId, producerId, shards),
+                        TIMEOUT)
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        return List.of();
+                    }
+                    OpenPartitionsResponse response = (OpenPartitionsResponse) answer;
+                    if (response.error() != Errors.NONE) {
+                        throw response.error().exception();
+                    }
+                    return response.partitions();
+                });
+    }
+}

@@ -1,0 +1,243 @@
+package io.braid.broker.transaction.coordinator;
+
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.TransactionKeys;
+import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.CoordinatorPartition;
+import io.braid.broker.coordinator.CoordinatorPartitions;
+import io.braid.broker.coordinator.CoordinatorTimer;
+import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.peer.TransactionJoinRequest;
+import io.braid.broker.peer.TransactionJoinResponse;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.transaction.Join;
+import io.braid.broker.transaction.Joined;
+import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.TransactionJoins;
+import io.braid.broker.transaction.TransactionalOffsets;
+import io.braid.broker.transaction.TransactionalShards;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Everything about the coordination of transactions on one node, put together. {@link #apply} is called by one thread at a time, the rest by any. */
+public final class TransactionService implements TransactionJoins, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionService.class);
+    private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
+    /** A little more than what a join may wait for the transaction before it. */
+    private static final Duration JOIN_TIMEOUT = Duration.ofMillis(OpenTransaction.PATIENCE_MS + 2000);
+
+    /**
+     * What the node gives.
+     *
+     * @param held what this broker's shards hold of transactions
+     * @param offsets what this broker's groups hold of transactions
+     * @param logs of the topic's partitions
+     * @param timer closed with the service
+     */
+    public record Node(
+            int nodeId,
+            ConfigValues values,
+            PoolPolicy pools,
+            MetadataSource metadata,
+            Function<TopicImage, CoordinatorLog> logs,
+            TransactionalShards held,
+            TransactionalOffsets offsets,
+            PeerCalls peers,
+            ProducerIds producerIds,
+            CoordinatorTimer timer,
+            Executor background,
+            CoordinatorMemory memory,
+            TransactionEvents events) {}
+
+    private final Node node;
+    private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
+    private final TransactionCoordinator coordinator;
+    private final ParticipantMessages messages;
+    private final PeerHandler peerHandler;
+
+    public TransactionService(Node node) {
+        this.node = node;
+        MetadataSource metadata = node.metadata();
+        LocalParticipants here = new LocalParticipants(node.held(), node.offsets());
+        TransactionConfig config = config(node.values());
+        Effects effects = new ShellEffects();
+        TransactionRecordFormat format = new TransactionRecordFormat();
+        messages = new ParticipantMessages(node.nodeId(), metadata::image, here, node.peers());
+        partitions = new CoordinatorPartitions<>(TOPIC, node.timer(), node.nodeId(), metadata::image, (topic, p) -> {
+            Stamps stamps = new Stamps(metadata.image().shardOf(topic, p), node.nodeId());
+            return new CoordinatorPartition<>(
+                    TOPIC,
+                    p,
+                    node.logs().apply(topic),
+                    node.memory(),
+                    account -> new TransactionCore(config, effects, stamps, account),
+                    format,
+                    metadata::image,
+                    node.background(),
+                    node.events());
+        });
+        CoordinatorTopic topic = new CoordinatorTopic(
+                TOPIC,
+                metadata,
+                new CoordinatorTopic.Plan(
+                        node.values().get(TransactionKeys.TOPIC_PARTITIONS),
+                        node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
+                        node.pools()));
+        coordinator = new TransactionCoordinator(
+                partitions, topic, new OpenPartitions(node.nodeId(), metadata::image, here, node.peers()));
+        peerHandler = new PeerHandler(metadata::image, here, this::joinHere);
+    }
+
+    /** What cores have done. */
+    private final class ShellEffects implements Effects {
+        private final Reply<Order> ending =
+                ParticipantMessages.whenCommitted(order -> messages.tell(order, partitions::submit));
+        private final Reply<LongFunction<TransactionRequest>> producerId = ParticipantMessages.whenCommitted(then -> {
+            var unused = node.producerIds().next().thenAccept(id -> partitions.submit(then.apply(id.orElse(-1))));
+        });
+
+        private final Reply<String> timedOut = ParticipantMessages.whenCommitted(id -> {
+            LOG.info("event=transaction_timed_out transactional_id={}", id);
+            node.events().timedOut();
+        });
+
+        @Override
+        public Reply<Order> deferred() {
+            return ParticipantMessages.whenCommitted(order -> LOG.warn(
+                    "event=transaction_markers_deferred transactional_id={} commit={} shards={}",
+                    order.transactionalId(),
+                    order.end().commit(),
+                    order.to().stream().map(Participant::id).toList()));
+        }
+
+        @Override
+        public Reply<String> timedOut() {
+            return timedOut;
+        }
+
+        @Override
+        public Reply<Order> ending() {
+            return ending;
+        }
+
+        @Override
+        public Reply<LongFunction<TransactionRequest>> producerId() {
+            return producerId;
+        }
+    }
+
+    public TransactionCoordinator coordinator() {
+        return coordinator;
+    }
+
+    /** Answers the requests of other brokers about transactions. */
+    public PeerHandler peerHandler() {
+        return peerHandler;
+    }
+
+    /** Follows an image that the shards have applied. */
+    public void apply(ClusterImage image) {
+        partitions.apply(image);
+    }
+
+    // ---- joins
+
+    @Override
+    public CompletableFuture<Joined> join(Join request) {
+        ClusterImage image = node.metadata().image();
+        Optional<TopicImage> topic = image.topic(TOPIC);
+        if (topic.isEmpty()) {
+            return CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_PRODUCER_ID_MAPPING));
+        }
+        int partition = CoordinatorTopic.partitionOf(request.transactionalId(), topic.get());
+        int leader = image.shardOf(topic.get(), partition).leader();
+        if (leader == node.nodeId()) {
+            return joinHere(request);
+        }
+        if (leader == ShardImage.NO_LEADER) {
+            return CompletableFuture.completedFuture(Joined.failed(Errors.COORDINATOR_NOT_AVAILABLE));
+        }
+        return node.peers()
+                .ask(
+                        leader,
+                        ReplicationApis.TRANSACTION_JOIN,
+                        new TransactionJoinRequest(image.clusterId(), request),
+                        JOIN_TIMEOUT)
+                .handle((answer, failure) -> failure == null
+                        ? ((TransactionJoinResponse) answer).joined()
+                        : Joined.failed(Errors.COORDINATOR_NOT_AVAILABLE));
+    }
+
+    private CompletableFuture<Joined> joinHere(Join request) {
+        CompletableFuture<Joined> joined = new CompletableFuture<>();
+        partitions.submit(new JoinTransaction(request, new Reply<>() {
+            @Override
+            public void send(Joined answer) {
+                joined.complete(answer);
+            }
+
+            @Override
+            public void fail(Errors error) {
+                joined.complete(Joined.failed(error));
+            }
+        }));
+        if (!joined.isDone()) {
+            Runnable over = node.timer()
+                    .after(JOIN_TIMEOUT.toMillis(), () -> joined.complete(Joined.failed(Errors.REQUEST_TIMED_OUT)));
+            var unused = joined.thenRun(over);
+        }
+        return joined;
+    }
+
+    /** Measures what there is; the events hear of it a moment later. */
+    public void measure(long nowMs) {
+        var unused = partitions
+                .inspectFitting(core -> List.of(core.oldestStartMs()))
+                .thenAccept(starts -> {
+                    long oldestMs =
+                            starts.stream().mapToLong(start -> start).min().orElse(Long.MAX_VALUE);
+                    node.events().oldest(Math.max(0, nowMs - oldestMs));
+                });
+    }
+
+    @Override
+    public void close() {
+        partitions.close();
+    }
+
+    private static TransactionConfig config(ConfigValues values) {
+        return new TransactionConfig(
+                values.get(TransactionKeys.MAX_TIMEOUT_MS),
+                values.get(TransactionKeys.ID_EXPIRATION_MS),
+                values.get(TransactionKeys.EXPIRATION_INTERVAL_MS));
+    }
+
+    /**
+     * Returns how many in-sync replicas a write to {@code __transaction_state} requires. With three or more replicas it requires at least
+     * two, as in Kafka, so that a decision is as durable as its records. A value that is set on the topic itself overrides this minimum.
+     *
+     * @param configured the topic's effective {@code min.insync.replicas}
+     */
+    public static int minInSyncReplicas(ClusterImage image, TopicImage topic, int configured) {
+        boolean overridden = topic.configs().containsKey("min.insync.replicas");
+        return overridden || image.shardOf(topic, 0).replicas().size() <= 2 ? configured : Math.max(configured, 2);
+    }
+}

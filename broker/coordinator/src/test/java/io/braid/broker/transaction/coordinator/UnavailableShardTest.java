@@ -1,0 +1,167 @@
+package io.braid.broker.transaction.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.peer.OpenPartitionsResponse;
+import io.braid.broker.transaction.OpenPartition;
+import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.PoolClass;
+import io.braid.image.ShardImage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions that include a shard without a leader. */
+class UnavailableShardTest {
+    private static final int HEALTHY = 0;
+    private static final int LOST = 1;
+    private static final int UNREACHABLE = 2;
+
+    private final TransactionDriver driver = new TransactionDriver();
+
+    /** Returns an image in which the shards 0, 1, ... have these leaders. */
+    private static ClusterImage image(short metadataVersion, int... leaders) {
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.ClusterCreated("cluster", metadataVersion));
+        records.add(new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 1, false));
+        for (int id = 0; id < leaders.length; id++) {
+            List<Integer> replicas = List.of(id + 1);
+            records.add(
+                    new MetadataRecord.ShardChanged(new ShardImage(id, replicas, replicas, leaders[id], 0, 0, id + 1)));
+        }
+        return ClusterImage.EMPTY.apply(1, records);
+    }
+
+    /** Ends a transaction over two shards, of which only the healthy one confirms the marker. */
+    private TransactionEnd endWithoutLostShard(ProducerIdentity producer, boolean commit) {
+        driver.add("t", producer, HEALTHY, LOST);
+        driver.end("t", producer, commit, false);
+        TransactionEnd end = driver.orders.remove().end();
+        driver.answer(new ParticipantsAnswered(
+                "t", end.stamp(), List.of(Participant.shard(HEALTHY)), List.of(Participant.shard(LOST))));
+        return end;
+    }
+
+    private void retryInVain(long ms) {
+        for (long passed = 0; passed < ms; passed += 500) {
+            driver.pass(500);
+            driver.failOrders();
+        }
+    }
+
+    private TransactionEnd defer(ProducerIdentity producer, boolean commit) {
+        driver.image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER);
+        TransactionEnd end = endWithoutLostShard(producer, commit);
+        retryInVain(OpenTransaction.DEFER_AFTER_MS - 500);
+        assertThat(driver.state("t").status().isEnding()).isTrue();
+        retryInVain(3000);
+        assertThat(driver.state("t").status().isEnding()).isFalse();
+        return end;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theIdIsReleasedAndTheShardReceivesTheOriginalOutcomeWhenItReturns(boolean commit) {
+        TransactionEnd end = defer(driver.init("t").answer, commit);
+        Effects.Order owed = new Effects.Order("t", end, List.of(Participant.shard(LOST)));
+        assertThat(driver.deferred).containsExactly(owed);
+
+        ProducerIdentity next = driver.init("t").answer;
+        driver.add("t", next, HEALTHY);
+        driver.end("t", next, !commit, false);
+        driver.answerOrders();
+        driver.restart();
+        assertThat(driver.add("t", next, HEALTHY, LOST)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        assertThat(driver.join("t", next, LOST, false).answer.error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        driver.add("t", next, HEALTHY);
+
+        driver.pass(1000);
+        assertThat(driver.orders).containsExactly(owed);
+        driver.answerOrders();
+
+        assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.ONGOING);
+        assertThat(driver.join("t", next, LOST, false).answer.stamp()).isGreaterThan(end.stamp());
+        driver.restart();
+        driver.pass(5000);
+        assertThat(driver.orders).isEmpty();
+    }
+
+    @Test
+    void anIdDoesNotExpireWhileItHasADeferredMarker() {
+        defer(driver.init("t").answer, true);
+
+        driver.nowMs += driver.config.idExpirationMs();
+        retryInVain(1000);
+        assertThat(driver.core.state().keys()).containsExactly("t");
+
+        driver.pass(1000);
+        driver.answerOrders();
+        driver.pass(driver.config.expirationIntervalMs());
+        assertThat(driver.core.state().keys()).isEmpty();
+    }
+
+    @Test
+    void aTransactionWaitsForAShardThatHasALeader() {
+        driver.image = image(MetadataVersion.LATEST, 1, 2);
+        endWithoutLostShard(driver.init("t").answer, true);
+
+        retryInVain(3 * OpenTransaction.DEFER_AFTER_MS);
+
+        assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_COMMIT);
+    }
+
+    @Test
+    void markersAreNotDeferredWhileOlderBrokersMayLoadTheState() {
+        driver.image = image(MetadataVersion.PREFIXES, 1, ShardImage.NO_LEADER);
+        endWithoutLostShard(driver.init("t").answer, true);
+
+        retryInVain(3 * OpenTransaction.DEFER_AFTER_MS);
+
+        assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_COMMIT);
+    }
+
+    @Test
+    void theStoredFormatOfDeferredMarkersIsFixed() {
+        byte[] key = HexFormat.of().parseHex("0000" + "0001" + "74");
+        byte[] value = HexFormat.of()
+                .parseHex("0001" + "0000000000000064" + "0000" + "0000ea60" + "00" + "00" + "0000000000000005"
+                        + "ffffffffffffffff" + "01" + "eb07" + "15" + "01" + "03" + "0000000000000063" + "0002" + "01"
+                        + "0000000400000009");
+        TransactionState state = TransactionState.created(100, 60_000, 5)
+                .withDeferred(List.of(
+                        new DeferredMarker(3, new TransactionEnd(99, (short) 2, true, TransactionEnd.stamp(4, 9)))));
+        TransactionRecordFormat format = new TransactionRecordFormat();
+
+        TransactionRecord record = format.read(key, value);
+
+        assertThat(record.state()).contains(state);
+        assertThat(format.value(record)).isEqualTo(value);
+    }
+
+    @Test
+    void aDescriptionListsThePartitionsOfTheAvailableShards() {
+        ClusterImage image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER, 3);
+        List<OpenPartition> available = List.of(new OpenPartition(new Uuid(1, 2), 0));
+        OpenPartitions partitions = new OpenPartitions(
+                9,
+                () -> image,
+                new LocalParticipants(null, null),
+                (broker, apiKey, request, timeout) -> broker == 1
+                        ? CompletableFuture.completedFuture(new OpenPartitionsResponse(Errors.NONE, available))
+                        : CompletableFuture.failedFuture(new IOException("unreachable")));
+        driver.add("t", driver.init("t").answer, HEALTHY, LOST, UNREACHABLE);
+
+        assertThat(partitions.of(driver.state("t"))).isCompletedWithValue(available);
+    }
+}

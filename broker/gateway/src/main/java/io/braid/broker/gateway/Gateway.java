@@ -1,0 +1,220 @@
+package io.braid.broker.gateway;
+
+import io.braid.broker.admin.ApiVersionsHandler;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.MetadataVersion;
+import io.braid.protocol.Api;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.network.SharedBudget;
+import io.netty.channel.EventLoop;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the requests of clients that reach this broker only. What others serve is passed on to them. Thread-safe; what belongs to a client is owned
+ * by the event loop of its connection.
+ */
+public final class Gateway implements RequestHandler, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
+    private static final long WARNING_MS = 60_000;
+
+    /**
+     * How much a gateway holds while leaders change.
+     *
+     * @param holdMs how long a request may take before its client is told to try again
+     * @param maxHeldBytes of all requests that are held
+     * @param sessionHeap the heap of fetch sessions, which the gateway shares with the sessions of this broker
+     */
+    public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {}
+
+    private final int brokerId;
+    private final MetadataSource metadata;
+    private final RequestHandler entrance;
+    private final Consumer<ConnectionState> endFetchWait;
+    private final ConnectOptions options;
+    private final Settings settings;
+    private final HeldRequests held;
+    private final Routes routes;
+    private final ApiCatalog catalog;
+    private final ApiVersionsHandler versions;
+    private final Map<EventLoop, PeerLinks> links = new ConcurrentHashMap<>();
+    private final AtomicInteger threads = new AtomicInteger();
+    private final AtomicLong warnedMs = new AtomicLong(Long.MIN_VALUE / 2);
+
+    /**
+     * @param handlers of the ordinary listeners
+     * @param entrance where the requests of clients go in that this broker serves itself
+     * @param endFetchWait has a client's fetch answered with what there is; called on its event loop
+     * @param options how to connect to brokers
+     */
+    public Gateway(
+            int brokerId,
+            MetadataSource metadata,
+            HandlerTable handlers,
+            RequestHandler entrance,
+            Consumer<ConnectionState> endFetchWait,
+            ConnectOptions options,
+            Settings settings) {
+        this.brokerId = brokerId;
+        this.metadata = metadata;
+        this.entrance = entrance;
+        this.endFetchWait = endFetchWait;
+        this.options = options;
+        this.settings = settings;
+        this.held = new HeldRequests(settings.maxHeldBytes());
+        this.routes = new Routes(handlers::failure);
+        this.catalog = catalog(handlers.catalog(), routes);
+        this.versions = new ApiVersionsHandler(catalog, brokerId, metadata);
+        metadata.onImage((before, after) -> links.forEach((loop, of) -> loop.execute(() -> of.onImage(after))));
+    }
+
+    private static ApiCatalog catalog(ApiCatalog all, Routes routes) {
+        ApiCatalog.Builder offered = ApiCatalog.builder();
+        for (Api api : all.apis()) {
+            if (routes.has(api.key())) {
+                offer(offered, api);
+            }
+        }
+        return offered.build();
+    }
+
+    private static void offer(ApiCatalog.Builder offered, Api api) {
+        if (ApiKeys.hasId(api.key())) {
+            offered.kafka(ApiKeys.forId(api.key()), api.minVersion(), api.maxVersion());
+        } else {
+            offered.vendor(
+                    api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
+        }
+    }
+
+    /** What a gateway speaks. */
+    public ApiCatalog catalog() {
+        return catalog;
+    }
+
+    @Override
+    public void handle(RequestContext request) {
+        if (request.body() instanceof ApiVersionsRequestData asked) {
+            if (asked.nodeId() >= 0) {
+                asked.setNodeId(brokerId); // whatever node the client takes it for
+            }
+            versions.handle(request);
+        } else if (request.apiKey() == ApiKeys.FETCH.id) {
+            client(request.connection()).fetch(request);
+        } else {
+            routes.of(request.apiKey(), request.apiVersion())
+                    .ifPresentOrElse(
+                            routing -> client(request.connection()).pass(request, routing),
+                            () -> entrance.handle(request));
+        }
+    }
+
+    /** Has one broker answer a request as it is, whoever leads or coordinates. On the event loop of the client's connection. */
+    public void pass(RequestContext request, int broker) {
+        client(request.connection()).ask(broker, request, request.body(), () -> true, served -> {
+            if (served.muteMs() > request.muteMs()) {
+                request.muteAfterAnswer(served.muteMs());
+            }
+            served.answer()
+                    .ifPresentOrElse(
+                            request::reply,
+                            () -> request.close(
+                                    served.reason().isEmpty()
+                                            ? "broker " + broker + " does not answer"
+                                            : served.reason()));
+        });
+    }
+
+    private GatewayClient client(ConnectionState connection) {
+        return connection.get(GatewayClient.class).orElseGet(() -> {
+            EventLoop loop = (EventLoop) connection.eventLoop();
+            GatewayClient made = new GatewayClient(
+                    this,
+                    connection,
+                    links.computeIfAbsent(
+                            loop,
+                            of -> new PeerLinks(brokerId, threads.incrementAndGet(), of, options, metadata::image)));
+            connection.put(made);
+            return made;
+        });
+    }
+
+    int brokerId() {
+        return brokerId;
+    }
+
+    MetadataSource metadata() {
+        return metadata;
+    }
+
+    RequestHandler entrance() {
+        return entrance;
+    }
+
+    Settings settings() {
+        return settings;
+    }
+
+    HeldRequests held() {
+        return held;
+    }
+
+    /** As this broker knows it now. */
+    ClusterMap map() {
+        return new ClusterMap(metadata.image(), brokerId);
+    }
+
+    void endFetchWait(ConnectionState client) {
+        endFetchWait.accept(client);
+    }
+
+    /** Whether the other brokers understand what is passed on to them. */
+    boolean mayPassOn() {
+        short level = metadata.image().metadataVersion();
+        if (level >= MetadataVersion.GATEWAYS) {
+            return true;
+        }
+        long nowMs = GatewayClient.nowMs();
+        long last = warnedMs.get();
+        if (nowMs - last > WARNING_MS && warnedMs.compareAndSet(last, nowMs)) {
+            LOG.warn(
+                    "event=gateway_waits reason=\"other brokers serve its clients from {} {} on; it is {}\"",
+                    MetadataVersion.FEATURE,
+                    MetadataVersion.GATEWAYS,
+                    level);
+        }
+        return false;
+    }
+
+    /** Requests that wait for another leader; any thread. */
+    public int heldRequests() {
+        return held.count();
+    }
+
+    /** Their bytes; any thread. */
+    public long heldBytes() {
+        return held.bytes();
+    }
+
+    /** Ends the connections to other brokers. */
+    @Override
+    public void close() {
+        links.forEach((loop, of) -> {
+            if (!loop.isShuttingDown()) {
+                loop.execute(of::close);
+            }
+        });
+    }
+}

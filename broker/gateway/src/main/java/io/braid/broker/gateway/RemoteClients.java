@@ -1,0 +1,166 @@
+package io.braid.broker.gateway;
+
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.peer.ClientLink;
+import io.braid.broker.peer.ClientNotice;
+import io.braid.broker.peer.ClientNotice.News;
+import io.braid.broker.peer.ClientRequest;
+import io.braid.broker.peer.ClientResponse;
+import io.braid.broker.peer.ClientResponse.Outcome;
+import io.braid.image.ClusterImage;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.InFlightBytes;
+import io.braid.protocol.network.ReplySink;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.RequestHandler;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Serves clients that are connected to other brokers as if they were connected to this one: each has a connection state, with whatever handlers keep
+ * of a client, for as long as its own connection lasts. Thread-safe; the clients of one broker's connection are owned by its event loop.
+ */
+public final class RemoteClients implements RequestHandler {
+    /** Brokers hear of changes some milliseconds apart; one that hears nothing for longer says what it knows. */
+    private static final long BEHIND_MS = 500;
+
+    private final int brokerId;
+    private final MetadataSource metadata;
+    private final Routes routes;
+    private final RequestHandler entrance;
+    private final InFlightBytes inFlight;
+    private final Consumer<ConnectionState> endFetchWait;
+    private final Map<ClientLink.Origin, ClientsLink> newest = new ConcurrentHashMap<>();
+
+    /**
+     * @param handlers of clients' requests
+     * @param entrance where the requests of clients go in
+     * @param inFlight the cap on requests of clients
+     * @param endFetchWait has a client's fetch answered with what there is; called on the event loop of its state
+     */
+    public RemoteClients(
+            int brokerId,
+            MetadataSource metadata,
+            HandlerTable handlers,
+            RequestHandler entrance,
+            InFlightBytes inFlight,
+            Consumer<ConnectionState> endFetchWait) {
+        this.brokerId = brokerId;
+        this.metadata = metadata;
+        this.routes = new Routes(handlers::failure);
+        this.entrance = entrance;
+        this.inFlight = inFlight;
+        this.endFetchWait = endFetchWait;
+    }
+
+    @Override
+    public void handle(RequestContext context) {
+        ClientsLink link = context.connection().get(ClientsLink.class).orElseGet(() -> open(context.connection()));
+        if (context.body() instanceof ClientRequest request) {
+            take(link, context, request);
+        } else if (context.body() instanceof ClientLink id) {
+            context.replyNothing();
+            begin(link, id);
+        } else {
+            ClientNotice notice = (ClientNotice) context.body();
+            context.replyNothing();
+            if (notice.news() == News.GOES_ON) {
+                link.tell(notice, endFetchWait); // requests are refused when they come, and not when it is their turn
+            } else {
+                link.inOrder(() -> true, 0, () -> link.tell(notice, endFetchWait));
+            }
+        }
+    }
+
+    private ClientsLink open(ConnectionState connection) {
+        ClientsLink link = new ClientsLink(connection.eventLoop(), (version, action) -> {
+            var unused = metadata.awaitImage(image -> image.version() >= version, BEHIND_MS)
+                    .thenRun(action);
+        });
+        connection.put(link);
+        connection.onClose(link::close);
+        return link;
+    }
+
+    /** Of several connections of one thread only the newest is served, and only when the others are known to be at their end. */
+    private void begin(ClientsLink link, ClientLink id) {
+        link.introduce(id);
+        ClientsLink[] earlier = new ClientsLink[1];
+        ClientsLink last = newest.compute(id.origin(), (origin, known) -> {
+            if (known != null && known.id().filter(other -> other.isAfter(id)).isPresent()) {
+                return known;
+            }
+            earlier[0] = known;
+            return link;
+        });
+        if (last != link) {
+            link.replace();
+        } else if (earlier[0] != null) {
+            link.follow(earlier[0]);
+        }
+    }
+
+    private void take(ClientsLink link, RequestContext context, ClientRequest request) {
+        int bytes = context.sizeBytes();
+        boolean reads = request.key() == ApiKeys.FETCH.id; // they have no order among the others
+        if ((!reads && link.refuses(request)) || !inFlight.tryHold(bytes)) {
+            context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.refuse(request));
+        } else {
+            link.inOrder(
+                    () -> isUpToDate(request), request.metadataVersion(), () -> serve(link, context, request, bytes));
+        }
+    }
+
+    /** Whether this broker serves what is asked, or will not learn more from the metadata by which it was asked. */
+    private boolean isUpToDate(ClientRequest request) {
+        ClusterImage image = metadata.image();
+        return image.version() >= request.metadataVersion()
+                || routes.of(request.key(), request.version())
+                        .map(routing -> routing.servedBy(brokerId, new ClusterMap(image, brokerId), request.request()))
+                        .orElse(true);
+    }
+
+    private void serve(ClientsLink link, RequestContext context, ClientRequest request, int bytes) {
+        if (link.isReplaced()) {
+            inFlight.letGo(bytes);
+            context.reply(ClientResponse.without(Outcome.BUSY, ""));
+            return;
+        }
+        entrance.handle(RequestContext.within(
+                context,
+                link.state(request.client()),
+                request.key(),
+                request.version(),
+                request.client().clientId(),
+                request.request(),
+                bytes,
+                new Answer(context, () -> inFlight.letGo(bytes))));
+    }
+
+    /** Sends back what the client is to get. */
+    private record Answer(RequestContext outer, Runnable done) implements ReplySink {
+        @Override
+        public void reply(RequestContext request, ApiMessage response) {
+            finish(ClientResponse.of(request.apiVersion(), response, request.muteMs()));
+        }
+
+        @Override
+        public void replyNothing(RequestContext request) {
+            finish(ClientResponse.without(Outcome.SILENT, ""));
+        }
+
+        @Override
+        public void close(RequestContext request, String reason) {
+            finish(ClientResponse.without(Outcome.CLOSED, reason));
+        }
+
+        private void finish(ClientResponse response) {
+            done.run();
+            outer.reply(response);
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.braid.broker.gateway;
+
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.ShardStatsRequest;
+import io.braid.protocol.page.GroupMembersRequest;
+import io.braid.protocol.page.GroupPartitionsRequest;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.watch.WatchApi;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Which requests a gateway takes, and how each is passed on: all of clients and operators but MetadataWatch. Immutable. */
+final class Routes {
+    private static final short NONE = Errors.NONE.code();
+    private static final short FIRST_OFFSET_FETCH_OF_SEVERAL_GROUPS = 8;
+
+    /** What every broker answers alike, from the metadata or by changing it; and fetches, which have a way of their own. */
+    private static final Set<ApiKeys> ANYWHERE = Set.of(
+            ApiKeys.API_VERSIONS,
+            ApiKeys.SASL_HANDSHAKE,
+            ApiKeys.SASL_AUTHENTICATE,
+            ApiKeys.FETCH,
+            ApiKeys.METADATA,
+            ApiKeys.DESCRIBE_CLUSTER,
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            ApiKeys.FIND_COORDINATOR,
+            ApiKeys.CREATE_TOPICS,
+            ApiKeys.DELETE_TOPICS,
+            ApiKeys.CREATE_PARTITIONS,
+            ApiKeys.LIST_CONFIG_RESOURCES,
+            ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+            ApiKeys.ELECT_LEADERS,
+            ApiKeys.DESCRIBE_QUORUM,
+            ApiKeys.UPDATE_FEATURES,
+            ApiKeys.UNREGISTER_BROKER,
+            ApiKeys.DESCRIBE_ACLS,
+            ApiKeys.CREATE_ACLS,
+            ApiKeys.DELETE_ACLS,
+            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+            ApiKeys.ALTER_CLIENT_QUOTAS,
+            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
+
+    private final KeyRouting.Failure failure;
+    private final Map<Short, Routing> routings = new HashMap<>();
+    private final Routing offsetsOfGroup;
+
+    /** @param failure what this broker's own handlers answer when all of a request fails */
+    Routes(KeyRouting.Failure failure) {
+        this.failure = failure;
+        put(ApiKeys.PRODUCE, new ProduceRouting());
+        put(ApiKeys.LIST_OFFSETS, new ListOffsetsRouting());
+        put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new LeaderEpochRouting());
+        put(ApiKeys.DELETE_RECORDS, new DeleteRecordsRouting());
+        ofGroups();
+        ofTransactions();
+        this.offsetsOfGroup = group(OffsetFetchRequestData::groupId, OffsetFetchResponseData::errorCode);
+        put(ApiKeys.OFFSET_FETCH, new OffsetFetchRouting());
+        put(ApiKeys.DESCRIBE_CONFIGS, new BrokerRouting(Routes::configured, failure));
+        put(ApiKeys.ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
+        put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
+        put(
+                ApiKeys.DESCRIBE_LOG_DIRS,
+                new EveryBrokerRouting<>(
+                        DescribeLogDirsResponseData::errorCode, Routes::joinLogDirs, failure, Routes::signLogDirs));
+        put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersRouting());
+        put(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersRouting());
+        ofPages();
+        routings.put(
+                OperatorApis.SHARD_STATS,
+                new BrokerRouting(
+                        (map, request) -> ((ShardStatsRequest) request).broker().orElse(map.self()), failure));
+    }
+
+    /** Whether clients of a gateway may send requests of this API. */
+    boolean has(short key) {
+        return ApiKeys.hasId(key)
+                ? routings.containsKey(key) || ANYWHERE.contains(ApiKeys.forId(key))
+                : key == WatchApi.DIRECT_KEY
+                        || OperatorApis.CATALOG.api(key).isPresent()
+                        || PageApis.CATALOG.api(key).isPresent();
+    }
+
+    /** How requests of an API are passed on; empty where this broker answers them all. */
+    Optional<Routing> of(short key, short version) {
+        return key == ApiKeys.OFFSET_FETCH.id && version < FIRST_OFFSET_FETCH_OF_SEVERAL_GROUPS
+                ? Optional.of(offsetsOfGroup)
+                : Optional.ofNullable(routings.get(key));
+    }
+
+    private void put(ApiKeys key, Routing routing) {
+        routings.put(key.id, routing);
+    }
+
+    private <Q extends ApiMessage, R extends ApiMessage> Routing group(
+            Function<Q, String> id, Function<R, Short> error) {
+        return new KeyRouting<>(Place.GROUP, id, error, failure, false);
+    }
+
+    /** Of two commits the later one has to win. */
+    private <Q extends ApiMessage, R extends ApiMessage> Routing offsets(
+            Function<Q, String> group, Function<R, Short> error) {
+        return new KeyRouting<>(Place.GROUP, group, error, failure, true);
+    }
+
+    private <Q extends ApiMessage, R extends ApiMessage> Routing transaction(
+            Function<Q, String> id, Function<R, Short> error) {
+        return new KeyRouting<>(Place.TRANSACTION, id, error, failure, true);
+    }
+
+    private void ofGroups() {
+        put(ApiKeys.JOIN_GROUP, group(JoinGroupRequestData::groupId, JoinGroupResponseData::errorCode));
+        put(ApiKeys.SYNC_GROUP, group(SyncGroupRequestData::groupId, SyncGroupResponseData::errorCode));
+        put(ApiKeys.HEARTBEAT, group(HeartbeatRequestData::groupId, HeartbeatResponseData::errorCode));
+        put(ApiKeys.LEAVE_GROUP, group(LeaveGroupRequestData::groupId, LeaveGroupResponseData::errorCode));
+        put(
+                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                group(ConsumerGroupHeartbeatRequestData::groupId, ConsumerGroupHeartbeatResponseData::errorCode));
+        put(ApiKeys.OFFSET_DELETE, offsets(OffsetDeleteRequestData::groupId, OffsetDeleteResponseData::errorCode));
+        put(ApiKeys.OFFSET_COMMIT, offsets(OffsetCommitRequestData::groupId, Routes::errorOfCommit));
+        put(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsRouting());
+        put(ApiKeys.DELETE_GROUPS, new DeleteGroupsRouting());
+        put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeRouting());
+        put(
+                ApiKeys.LIST_GROUPS,
+                new EveryBrokerRouting<>(ListGroupsResponseData::errorCode, Routes::joinGroups, failure));
+        put(
+                ApiKeys.TXN_OFFSET_COMMIT,
+                offsets(TxnOffsetCommitRequestData::groupId, Routes::errorOfCommitInTransaction));
+    }
+
+    private void ofTransactions() {
+        put(
+                ApiKeys.INIT_PRODUCER_ID,
+                transaction(InitProducerIdRequestData::transactionalId, InitProducerIdResponseData::errorCode));
+        put(ApiKeys.ADD_PARTITIONS_TO_TXN, transaction(Routes::idOf, Routes::errorOfPartitions));
+        put(
+                ApiKeys.ADD_OFFSETS_TO_TXN,
+                transaction(AddOffsetsToTxnRequestData::transactionalId, AddOffsetsToTxnResponseData::errorCode));
+        put(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRouting());
+        put(
+                ApiKeys.LIST_TRANSACTIONS,
+                new EveryBrokerRouting<>(ListTransactionsResponseData::errorCode, Routes::joinTransactions, failure));
+        put(ApiKeys.END_TXN, transaction(EndTxnRequestData::transactionalId, EndTxnResponseData::errorCode));
+    }
+
+    /** Pages of what the metadata has come from any broker. */
+    private void ofPages() {
+        routings.put(PageApis.GROUP_MEMBERS, group(GroupMembersRequest::group, Routes::errorOf));
+        routings.put(PageApis.GROUP_PARTITIONS, group(GroupPartitionsRequest::group, Routes::errorOf));
+        routings.put(PageApis.GROUPS, pages(JoinedPages::groups));
+        routings.put(PageApis.TRANSACTIONS, pages(JoinedPages::transactions));
+        routings.put(PageApis.TOPIC_SUMS, pages(JoinedPages::sums));
+    }
+
+    private <R extends PageResponse> Routing pages(Function<List<R>, R> join) {
+        return new EveryBrokerRouting<R>(Routes::errorOf, join, failure);
+    }
+
+    private static short errorOf(PageResponse page) {
+        return page.error().code();
+    }
+
+    // ---- what all brokers have
+
+    /** One that has just moved may be told by two brokers. */
+    private static ListGroupsResponseData joinGroups(List<ListGroupsResponseData> answers) {
+        Map<String, ListGroupsResponseData.ListedGroup> groups = new LinkedHashMap<>();
+        answers.forEach(answer -> answer.groups().forEach(group -> groups.put(group.groupId(), group)));
+        return new ListGroupsResponseData().setGroups(List.copyOf(groups.values()));
+    }
+
+    private static ListTransactionsResponseData joinTransactions(List<ListTransactionsResponseData> answers) {
+        Map<String, ListTransactionsResponseData.TransactionState> transactions = new LinkedHashMap<>();
+        answers.forEach(
+                answer -> answer.transactionStates().forEach(one -> transactions.put(one.transactionalId(), one)));
+        return new ListTransactionsResponseData()
+                .setUnknownStateFilters(answers.get(0).unknownStateFilters())
+                .setTransactionStates(List.copyOf(transactions.values()));
+    }
+
+    /** Brokers may call their directories alike. */
+    private static void signLogDirs(int broker, DescribeLogDirsResponseData answer) {
+        answer.results().forEach(directory -> directory.setLogDir(broker + ":" + directory.logDir()));
+    }
+
+    private static DescribeLogDirsResponseData joinLogDirs(List<DescribeLogDirsResponseData> answers) {
+        return new DescribeLogDirsResponseData()
+                .setResults(answers.stream()
+                        .flatMap(answer -> answer.results().stream())
+                        .toList());
+    }
+
+    // ---- where errors are that concern a whole request
+
+    private static short errorOfCommit(OffsetCommitResponseData response) {
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .findFirst()
+                .map(OffsetCommitResponseData.OffsetCommitResponsePartition::errorCode)
+                .orElse(NONE);
+    }
+
+    private static short errorOfCommitInTransaction(TxnOffsetCommitResponseData response) {
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .findFirst()
+                .map(TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition::errorCode)
+                .orElse(NONE);
+    }
+
+    private static short errorOfPartitions(AddPartitionsToTxnResponseData response) {
+        return response.resultsByTopicV3AndBelow().stream()
+                .flatMap(topic -> topic.resultsByPartition().stream())
+                .findFirst()
+                .map(AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult::partitionErrorCode)
+                .orElse(response.errorCode());
+    }
+
+    /** Requests of several ids are not for clients. */
+    private static String idOf(AddPartitionsToTxnRequestData request) {
+        return request.transactions().isEmpty()
+                ? request.v3AndBelowTransactionalId()
+                : request.transactions().iterator().next().transactionalId();
+    }
+
+    /** The broker whose settings a request is about; those of topics, groups and all brokers are the same everywhere. */
+    private static int configured(ClusterMap map, ApiMessage request) {
+        if (request instanceof DescribeConfigsRequestData describe) {
+            return describe.resources().stream()
+                    .map(resource -> broker(resource.resourceType(), resource.resourceName()))
+                    .flatMap(Optional::stream)
+                    .findFirst()
+                    .orElse(map.self());
+        }
+        if (request instanceof AlterConfigsRequestData alter) {
+            return alter.resources().stream()
+                    .map(resource -> broker(resource.resourceType(), resource.resourceName()))
+                    .flatMap(Optional::stream)
+                    .findFirst()
+                    .orElse(map.self());
+        }
+        return ((IncrementalAlterConfigsRequestData) request)
+                .resources().stream()
+                        .map(resource -> broker(resource.resourceType(), resource.resourceName()))
+                        .flatMap(Optional::stream)
+                        .findFirst()
+                        .orElse(map.self());
+    }
+
+    private static Optional<Integer> broker(byte type, String name) {
+        boolean ofBroker = type == ConfigResource.Type.BROKER.id() || type == ConfigResource.Type.BROKER_LOGGER.id();
+        return ofBroker && name.matches("[0-9]{1,9}") ? Optional.of(Integer.parseInt(name)) : Optional.empty();
+    }
+}

@@ -1,0 +1,161 @@
+package io.braid.broker.http.api;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.gateway.Gateway;
+import io.braid.broker.http.Request;
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.ReplySink;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.records.FetchedRecords;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Asks the cluster what one HTTP request needs. To the handlers it looks like a Kafka client with a connection of its own, on a listener where one node
+ * answers for all. Thread-safe.
+ */
+public final class Client implements AutoCloseable {
+    /** What quotas and the audit know these requests by. */
+    private static final String CLIENT_ID = "http";
+
+    private static final String LISTENER = "HTTP";
+
+    /** Those of other connections count from 1. */
+    private static final AtomicLong IDS = new AtomicLong(1L << 48);
+
+    private final Gateway gateway;
+    private final Executor threads;
+    private final ConnectionState connection;
+    private final AtomicInteger pauseMs = new AtomicInteger();
+
+    /** @param threads on which answers are looked at */
+    Client(Gateway gateway, Executor threads, Request.Peer peer, Principal principal) {
+        this.gateway = gateway;
+        this.threads = threads;
+        this.connection = new ConnectionState(IDS.incrementAndGet(), LISTENER, peer.address(), principal, peer.loop());
+    }
+
+    private Client(Client other) {
+        this.gateway = other.gateway;
+        this.threads = other.threads;
+        this.connection = new ConnectionState(
+                IDS.incrementAndGet(),
+                LISTENER,
+                other.connection.remoteAddress(),
+                other.connection.principal(),
+                other.connection.eventLoop());
+    }
+
+    /** Another one of the same user, for what goes on when the request is answered. */
+    public Client again() {
+        return new Client(this);
+    }
+
+    public Caller caller() {
+        return new Caller(connection.principal(), LISTENER, connection.remoteAddress(), CLIENT_ID);
+    }
+
+    /**
+     * Has a request answered by whoever leads or coordinates what it is about. The future completes on one of the threads for this.
+     *
+     * @param type of the answer
+     */
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int version, Class<R> type) {
+        return ask(OptionalInt.empty(), request, version, 0, type);
+    }
+
+    /**
+     * The same for idempotent batches, whose bytes count for quotas. Retries once on NOT_ENOUGH_REPLICAS, because a partition that has expired the
+     * producer's state accepts only the second attempt. The other partitions recognize their batches as duplicates.
+     */
+    public <R extends ApiMessage> CompletableFuture<R> send(
+            ApiMessage request, int version, int recordBytes, Class<R> type) {
+        return ask(OptionalInt.empty(), request, version, recordBytes, type)
+                .thenCompose(response -> lacksReplicas(response)
+                        ? ask(OptionalInt.empty(), request, version, recordBytes, type)
+                        : CompletableFuture.completedFuture(response));
+    }
+
+    private static boolean lacksReplicas(ApiMessage response) {
+        return response instanceof ProduceResponseData produced
+                && produced.responses().stream()
+                        .flatMap(topic -> topic.partitionResponses().stream())
+                        .anyMatch(partition -> partition.errorCode() == Errors.NOT_ENOUGH_REPLICAS.code());
+    }
+
+    /** Has a request answered by one broker. */
+    public <R extends ApiMessage> CompletableFuture<R> askBroker(
+            int broker, ApiMessage request, int version, Class<R> type) {
+        return ask(OptionalInt.of(broker), request, version, 0, type);
+    }
+
+    private <R extends ApiMessage> CompletableFuture<R> ask(
+            OptionalInt broker, ApiMessage request, int version, int bytes, Class<R> type) {
+        Pending pending = new Pending();
+        RequestContext context =
+                new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, bytes, pending);
+        connection.eventLoop().execute(() -> {
+            try {
+                if (broker.isPresent()) {
+                    gateway.pass(context, broker.getAsInt());
+                } else {
+                    gateway.handle(context);
+                }
+            } catch (RuntimeException | StackOverflowError e) {
+                pending.answer.completeExceptionally(e);
+            }
+        });
+        return pending.answer.thenApplyAsync(type::cast, threads);
+    }
+
+    /** How long the client has to wait by its quotas before it may ask again; told once. */
+    public int takePauseMs() {
+        return pauseMs.getAndSet(0);
+    }
+
+    /** Whatever is still asked is of no interest any more. */
+    @Override
+    public void close() {
+        connection.eventLoop().execute(connection::markClosed);
+    }
+
+    private final class Pending implements ReplySink {
+        final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+
+        @Override
+        public void reply(RequestContext request, ApiMessage response) {
+            pauseMs.accumulateAndGet(request.muteMs(), Math::max);
+            if (connection.closed() || !answer.complete(response)) {
+                release(response);
+            }
+        }
+
+        @Override
+        public void replyNothing(RequestContext request) {
+            answer.completeExceptionally(Refusal.of(Errors.REQUEST_TIMED_OUT));
+        }
+
+        @Override
+        public void close(RequestContext request, String reason) {
+            answer.completeExceptionally(Refusal.of(Errors.BROKER_NOT_AVAILABLE, reason));
+        }
+    }
+
+    private static void release(ApiMessage response) {
+        if (response instanceof FetchResponseData fetched) {
+            fetched.responses().forEach(topic -> topic.partitions().forEach(partition -> {
+                if (partition.records() instanceof FetchedRecords records) {
+                    records.release();
+                }
+            }));
+        }
+    }
+}

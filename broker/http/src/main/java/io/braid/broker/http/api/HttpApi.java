@@ -1,0 +1,246 @@
+package io.braid.broker.http.api;
+
+import io.braid.broker.access.Identity;
+import io.braid.broker.gateway.Gateway;
+import io.braid.broker.http.Answer;
+import io.braid.broker.http.EventStream;
+import io.braid.broker.http.Exchange;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.HttpService;
+import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.Request;
+import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayInputStream;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers what is below {@code /v1}. Thread-safe. */
+public final class HttpApi implements HttpService, AutoCloseable {
+    private static final int MAX_SECONDS = 45;
+
+    /** A request or stream that needs no more memory than this is bounded by its slot alone. */
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
+
+    private final Router router;
+    private final Gateway gateway;
+    private final ExecutorService threads;
+    private final SiteCheck sites;
+    private final HttpLogin login;
+    private final SharedCapacity requestSlots =
+            new SharedCapacity("HTTP requests in flight", HttpLimits.MAX_REQUESTS, 0);
+    private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
+    private final SharedCapacity memory;
+    private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Owns nothing until it is closed.
+     *
+     * @param threads work on requests; bounded by the number of these, and shut down by {@link #close}
+     * @param names hosts under which the node is known
+     * @param memoryBytes for request bodies and unsent responses
+     */
+    public HttpApi(
+            Router router,
+            Gateway gateway,
+            ExecutorService threads,
+            Collection<String> names,
+            HttpLogin login,
+            long memoryBytes) {
+        this.router = router;
+        this.gateway = gateway;
+        this.threads = threads;
+        this.sites = new SiteCheck(names);
+        this.login = login;
+        this.memory = new SharedCapacity(
+                "bytes of HTTP bodies and responses (http.memory.percent)", memoryBytes, SMALL_BYTES);
+    }
+
+    @Override
+    public void handle(Exchange exchange) {
+        try {
+            sites.check(exchange.request());
+        } catch (Refusal e) {
+            exchange.answer(e.answer());
+            return;
+        }
+        var unused = login.who(exchange.request()).whenComplete((identity, failure) -> {
+            if (failure == null) {
+                serve(exchange, identity);
+            } else {
+                exchange.answer(answerTo(failure));
+            }
+        });
+    }
+
+    private void serve(Exchange exchange, Identity identity) {
+        Lease slot = requestSlots.lease(identity.principal());
+        try {
+            slot.add(1);
+        } catch (Refusal e) {
+            exchange.answer(e.answer());
+            return;
+        }
+        exchange.admit();
+        new Admitted(exchange, identity, slot).start();
+    }
+
+    /** A request that holds a slot, until its response is sent or its stream starts. Used by one thread at a time. */
+    private final class Admitted {
+        private final Exchange exchange;
+        private final Request request;
+        private final Identity identity;
+        private final Lease slot;
+        private final Lease bytes;
+        private final Client client;
+
+        Admitted(Exchange exchange, Identity identity, Lease slot) {
+            this.exchange = exchange;
+            this.request = exchange.request();
+            this.identity = identity;
+            this.slot = slot;
+            this.bytes = memory.lease(identity.principal());
+            this.client = new Client(gateway, threads, request.peer(), identity.principal());
+        }
+
+        void start() {
+            var unused = CompletableFuture.completedFuture(null)
+                    .thenComposeAsync(ignored -> route(), threads)
+                    .orTimeout(MAX_SECONDS, TimeUnit.SECONDS)
+                    .thenApply(this::reserve)
+                    .exceptionally(this::failed)
+                    .thenAccept(this::finish);
+        }
+
+        private CompletableFuture<Answer> route() {
+            Router.Match match = router.find(request.method(), request.path());
+            Query query = Query.parse(request.query(), match.route().parameters());
+            return match.route()
+                    .handler()
+                    .handle(new Call(request, match.path(), query, client, bytes, this::readBody));
+        }
+
+        /** Authenticates again afterwards, because a client can delay its body. */
+        private CompletableFuture<ByteArrayInputStream> readBody() {
+            return exchange.body(bytes::add)
+                    .thenApplyAsync(
+                            body -> {
+                                if (!identity.valid().getAsBoolean()) {
+                                    throw Refusal.of(
+                                                    Errors.SASL_AUTHENTICATION_FAILED,
+                                                    "the credentials are no longer valid")
+                                            .with("www-authenticate", "Basic realm=\"Braid\", charset=\"UTF-8\"");
+                                }
+                                return body;
+                            },
+                            threads);
+        }
+
+        /** Counts a response until it is sent. The response to a change is never rejected, because the change has been made. */
+        private Answer reserve(Answer built) {
+            if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+                bytes.force(built.bodyBytes());
+                return built;
+            }
+            Answer answer = Preconditions.of(request).applyToRead(built);
+            bytes.resize(answer.bodyBytes());
+            return answer;
+        }
+
+        private Answer failed(Throwable failure) {
+            Answer answer = answerTo(failure);
+            bytes.force(answer.bodyBytes());
+            return answer;
+        }
+
+        private void finish(Answer answer) {
+            if (answer.events().isPresent()) {
+                follow(answer.events().get());
+                return;
+            }
+            client.close();
+            int pauseMs = client.takePauseMs();
+            if (pauseMs == 0) {
+                send(answer);
+            } else { // Kafka's clients wait by themselves; others are made to
+                var unused = request.peer().loop().schedule(() -> send(answer), pauseMs, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void send(Answer answer) {
+            exchange.answer(answer, () -> {
+                slot.close();
+                bytes.close();
+            });
+        }
+
+        /** A stream keeps the client and the memory lease of its request until the connection closes. */
+        private void follow(Consumer<EventStream> source) {
+            Lease streamSlot = streamSlots.lease(identity.principal());
+            try {
+                streamSlot.add(1);
+            } catch (Refusal e) {
+                finish(e.answer());
+                return;
+            }
+            exchange.onClose(() -> {
+                streamSlot.close();
+                bytes.close();
+                client.close();
+            });
+            exchange.answer(
+                    Answer.events(stream -> {
+                        streams.add(stream);
+                        stream.sendOnlyWhile(identity.valid());
+                        stream.onClose(() -> streams.remove(stream));
+                        source.accept(stream);
+                    }),
+                    slot::close);
+        }
+    }
+
+    private static Answer answerTo(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof Refusal refusal) {
+            return refusal.answer();
+        }
+        if (cause instanceof TimeoutException) {
+            return Refusal.of(Errors.REQUEST_TIMED_OUT, "not done within " + MAX_SECONDS + " s")
+                    .answer();
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return Refusal.of(Errors.BROKER_NOT_AVAILABLE, "too many requests, or the node stops")
+                    .answer();
+        }
+        if (cause instanceof ApiException) {
+            return Refusal.of(Errors.forException(cause), cause.getMessage()).answer();
+        }
+        LOG.error("event=http_request_failed", cause);
+        return new Refusal(
+                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                        Errors.UNKNOWN_SERVER_ERROR.name(),
+                        "a fault of the broker, which its log describes")
+                .answer();
+    }
+
+    @Override
+    public void close() {
+        streams.forEach(EventStream::end);
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,150 @@
+package io.braid.broker.http.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.http.Answer;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.Route;
+import io.braid.broker.http.topic.Settings;
+import io.braid.image.ClusterImage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The cluster as a whole. Thread-safe. */
+public final class ClusterRoutes {
+    private static final int MINUTES = 60;
+
+    private final Cluster cluster;
+    private final RecentTraffic history;
+    private final CoordinatorMemory coordinators;
+    private final String version;
+
+    /** @param version of this release, "" when it is not known */
+    public ClusterRoutes(Cluster cluster, RecentTraffic history, CoordinatorMemory coordinators, String version) {
+        this.coordinators = coordinators;
+        this.cluster = cluster;
+        this.history = history;
+        this.version = version;
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/v1/overview", this::overview),
+                Route.get("/v1/history", this::history, "minutes"),
+                Route.get("/v1/brokers", this::brokers),
+                Route.get("/v1/shards", call -> ShardList.page(cluster, call), "after", "limit"),
+                Route.get("/v1/quorum", call -> Quorum.ask(call.client()).thenApply(Quorum::answer)),
+                Route.get("/v1/configuration", this::configuration, "broker"));
+    }
+
+    private CompletableFuture<Answer> overview(Call call) {
+        cluster.describe(call);
+        ClusterImage image = cluster.image();
+        return Disk.all(call.client(), image)
+                .thenCombine(
+                        Quorum.ask(call.client()).exceptionally(failure -> new DescribeQuorumResponseData()),
+                        (disks, quorum) -> overview(image, disks, quorum));
+    }
+
+    private Answer overview(ClusterImage image, Map<Integer, Disk> disks, DescribeQuorumResponseData quorum) {
+        boolean known = !quorum.topics().isEmpty();
+        int leader = known ? Quorum.partition(quorum).leaderId() : -1;
+        return Answer.json(out -> {
+            out.writeStartObject();
+            out.writeStringField("clusterId", image.clusterId());
+            out.writeNumberField("nodeId", cluster.nodeId());
+            if (!version.isEmpty()) {
+                out.writeStringField("version", version);
+            }
+            out.writeNumberField("metadataVersion", image.metadataVersion());
+            out.writeNumberField("time", System.currentTimeMillis());
+            out.writeNumberField("topics", image.topicCount());
+            out.writeNumberField("partitions", image.partitionCount());
+            Brokers.write(out, image, disks);
+            out.writeObjectFieldStart("controller");
+            out.writeNumberField("leader", leader);
+            out.writeArrayFieldStart("voters");
+            if (known) {
+                for (ReplicaState voter : Quorum.partition(quorum).currentVoters()) {
+                    out.writeNumber(voter.replicaId());
+                }
+            }
+            out.writeEndArray();
+            out.writeEndObject();
+            rates(out);
+            out.writeArrayFieldStart("attention");
+            for (Attention.Item item : Attention.of(image, disks, leader, cluster.nodeId(), coordinators)) {
+                out.writeStartObject();
+                out.writeStringField("severity", item.error() ? "error" : "warning");
+                out.writeStringField("subject", item.subject());
+                out.writeStringField("message", item.message());
+                out.writeStringField("action", item.action());
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+            out.writeEndObject();
+        });
+    }
+
+    private void rates(JsonGenerator out) throws IOException {
+        out.writeObjectFieldStart("rates");
+        for (Map.Entry<String, double[]> series : history.last(1).series().entrySet()) {
+            double[] values = series.getValue();
+            if (values.length > 0) {
+                out.writeNumberField(series.getKey(), values[values.length - 1]);
+            }
+        }
+        out.writeEndObject();
+    }
+
+    private CompletableFuture<Answer> history(Call call) {
+        cluster.describe(call);
+        int minutes = call.query().number("minutes", MINUTES, 1, MINUTES);
+        RecentTraffic.Samples stretch = history.last(minutes * 60_000L / RecentTraffic.STEP_MS);
+        return CompletableFuture.completedFuture(Answer.json(out -> {
+            out.writeStartObject();
+            out.writeNumberField("stepMs", RecentTraffic.STEP_MS);
+            out.writeNumberField("from", stretch.fromMs());
+            out.writeObjectFieldStart("series");
+            for (Map.Entry<String, double[]> series : stretch.series().entrySet()) {
+                out.writeFieldName(series.getKey());
+                out.writeArray(series.getValue(), 0, series.getValue().length);
+            }
+            out.writeEndObject();
+            out.writeEndObject();
+        }));
+    }
+
+    private CompletableFuture<Answer> brokers(Call call) {
+        cluster.describe(call);
+        ClusterImage image = cluster.image();
+        return Disk.all(call.client(), image)
+                .thenApply(disks -> Answer.json(out -> {
+                    out.writeStartObject();
+                    Brokers.write(out, image, disks);
+                    out.writeEndObject();
+                }));
+    }
+
+    private CompletableFuture<Answer> configuration(Call call) {
+        int broker = call.query().number("broker", cluster.nodeId(), 0, Integer.MAX_VALUE);
+        if (cluster.image().broker(broker).filter(one -> !one.fenced()).isEmpty()) {
+            throw Refusal.of(Errors.RESOURCE_NOT_FOUND, "broker " + broker + " does not run");
+        }
+        return Settings.of(call.client(), ConfigResource.Type.BROKER, Integer.toString(broker))
+                .thenApply(settings -> Answer.json(out -> {
+                    out.writeStartObject();
+                    out.writeNumberField("broker", broker);
+                    Settings.write(out, settings);
+                    out.writeEndObject();
+                }));
+    }
+}

@@ -1,0 +1,203 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.http.Answer;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.Route;
+import io.braid.image.TopicImage;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Records: to read, to see whole, and to write. Thread-safe. */
+public final class RecordRoutes {
+    private static final String RECORDS = "/v1/topics/{topic}/records";
+    private static final int METADATA_VERSION = 12;
+    /** Each may take some MiB. */
+    private static final int MAX_READINGS = 4;
+
+    /** Larger bodies are parsed one at a time, because a long string temporarily needs several times its size. */
+    private static final int LARGE_BODY_BYTES = 1 << 20;
+
+    private final Cluster cluster;
+    private final Writers writers = new Writers();
+    private final Turns readings = new Turns(MAX_READINGS);
+    private final Turns largeBodies = new Turns(1);
+
+    public RecordRoutes(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read),
+                Route.get(RECORDS + "/{partition}/{offset}", this::whole, "as"),
+                Route.post(RECORDS, this::write));
+    }
+
+    private CompletableFuture<Answer> read(Call call) {
+        TopicImage topic = cluster.topic(call);
+        RecordSource source = new RecordSource(call.client(), topic);
+        TopicTag tag = TopicTag.of(topic, cluster.image());
+        boolean follows = call.request().method().equals("GET")
+                && call.request()
+                        .header(HttpHeaderNames.ACCEPT)
+                        .filter(types -> types.contains("text/event-stream"))
+                        .isPresent();
+        if (!follows) {
+            if (tag.isStale(call.query().text("from", ""))) {
+                throw new Refusal(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
+            }
+            RecordQuery query = RecordQuery.of(call.query(), topic, tag, Optional.empty());
+            return readings.take(call.caller().principal(), () -> RecordReading.read(source, query));
+        }
+        Optional<String> last =
+                call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
+        boolean all = call.query().text("partition", "").isEmpty();
+        Caller caller = call.caller();
+        if (!mayRead(caller, topic)) {
+            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
+        }
+        return Following.begin(
+                source,
+                call.memory(),
+                RecordQuery.of(call.query(), topic, tag, last),
+                () -> cluster.image()
+                        .topic(topic.id())
+                        .map(now -> all && now.partitionCount() != topic.partitionCount())
+                        .orElse(true),
+                () -> mayRead(caller, topic));
+    }
+
+    private boolean mayRead(Caller caller, TopicImage topic) {
+        Authorizer authorizer = cluster.authorizer();
+        return authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())
+                && (!topic.isView()
+                        || authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, topic.viewOf()));
+    }
+
+    private static String recreated(String topic) {
+        return "the position belongs to a deleted topic, not to the current topic " + topic
+                + "; read it from the beginning";
+    }
+
+    // ---- one record
+
+    private CompletableFuture<Answer> whole(Call call) {
+        TopicImage topic = cluster.topic(call);
+        long partition = call.number("partition");
+        long offset = call.number("offset");
+        Cluster.checkPartition(partition, topic);
+        ValueFormat format = call.query().word("as", ValueFormat.AUTO);
+        RecordSource source = new RecordSource(call.client(), topic);
+        return readings.take(call.caller().principal(), () -> source.fetch(Map.of((int) partition, offset), 1, 0)
+                .thenApply(fetched -> {
+                    for (Fetched one : fetched) {
+                        if (one.error() != Errors.NONE && one.error() != Errors.OFFSET_OUT_OF_RANGE) {
+                            throw Refusal.of(one.error());
+                        }
+                        Optional<StoredRecord> found = at(offset, one);
+                        if (found.isPresent()) {
+                            return Answer.json(out -> RecordJson.write(out, found.get(), format));
+                        }
+                    }
+                    throw new Refusal(
+                            HttpResponseStatus.NOT_FOUND,
+                            "RECORD_NOT_FOUND",
+                            "partition " + partition + " of " + topic.name() + " has no record at offset " + offset);
+                }));
+    }
+
+    private static Optional<StoredRecord> at(long offset, Fetched fetched) {
+        List<StoredRecord> found = new ArrayList<>();
+        RecordScan.forEach(
+                fetched,
+                offset,
+                record -> {
+                    if (record.offset() == offset) {
+                        found.add(RecordReading.stored(fetched.partition(), record, Fetched.MAX_BYTES));
+                    }
+                    return false;
+                },
+                (first, timestampMs, size) -> {
+                    throw Refusal.of(
+                            Errors.MESSAGE_TOO_LARGE,
+                            "the record is in a batch with more than " + Fetched.MAX_BYTES
+                                    + " bytes, or with a record of more than " + RecordScan.MAX_HEADERS
+                                    + " headers: read it with a Kafka client");
+                });
+        return found.stream().findFirst();
+    }
+
+    // ---- writing
+
+    private CompletableFuture<Answer> write(Call call) {
+        String name = call.path("topic");
+        cluster.authorize(call, AclOperation.WRITE, name);
+        return call.content().get().thenCompose(body -> parse(call, body)).thenCompose(records -> {
+            Preconditions conditions = call.preconditions();
+            Optional<TopicImage> topic = cluster.topic(call, name);
+            if (topic.isEmpty() && !ConditionalWrite.allowsCreation(conditions)) {
+                throw RecordWriting.preconditionFailed(
+                        "topic " + name + " does not exist or was deleted; use If-Match: \"0\" to create it",
+                        0,
+                        "\"0\"");
+            }
+            return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
+                    .thenCompose(to -> {
+                        TopicTag tag = TopicTag.of(to, cluster.image());
+                        return new ConditionalWrite(
+                                        conditions,
+                                        tag,
+                                        end -> RecordWriting.of(call.client(), writers, to, tag, records, end))
+                                .write(topic.isEmpty());
+                    });
+        });
+    }
+
+    /** Parses a body, whose records then replace it in the memory budget. */
+    private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body) {
+        Supplier<CompletableFuture<List<NewRecord>>> parsing = () -> {
+            List<NewRecord> records = RecordParser.parse(body, System.currentTimeMillis());
+            long bytes = records.stream().mapToLong(NewRecord::heldBytes).sum();
+            call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
+            return CompletableFuture.completedFuture(records);
+        };
+        return body.available() > LARGE_BODY_BYTES
+                ? largeBodies.take(call.caller().principal(), parsing)
+                : parsing.get();
+    }
+
+    /** The first record makes its topic, where Kafka's producers may do so too. */
+    private CompletableFuture<TopicImage> created(Call call, String name) {
+        MetadataRequestData request = new MetadataRequestData()
+                .setTopics(List.of(new MetadataRequestTopic().setName(name)))
+                .setAllowAutoTopicCreation(true);
+        return call.client()
+                .ask(request, METADATA_VERSION, MetadataResponseData.class)
+                .thenApply(answer -> cluster.image().topic(name).orElseThrow(() -> {
+                    Errors error =
+                            Errors.forCode(answer.topics().iterator().next().errorCode());
+                    return error == Errors.NONE || error == Errors.UNKNOWN_TOPIC_OR_PARTITION
+                            ? Cluster.missing(name)
+                            : Refusal.of(error);
+                }));
+    }
+}

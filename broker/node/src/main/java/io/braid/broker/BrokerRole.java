@@ -1,0 +1,636 @@
+package io.braid.broker;
+
+import io.braid.broker.audit.AuditedAuthorizer;
+import io.braid.broker.authentication.DecoyCredentials;
+import io.braid.broker.cleaner.CleanerConfig;
+import io.braid.broker.cleaner.CompactedTopics;
+import io.braid.broker.cleaner.LogCleaner;
+import io.braid.broker.config.GatewayKeys;
+import io.braid.broker.config.HostPort;
+import io.braid.broker.config.Listener;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.empty.EmptyTopics;
+import io.braid.broker.gateway.Gateway;
+import io.braid.broker.gateway.RemoteClients;
+import io.braid.broker.handler.GatewayView;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.http.HttpService;
+import io.braid.broker.http.api.HttpApi;
+import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.metrics.TrafficHistory;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.quota.QuotaLevel;
+import io.braid.broker.quota.StoredLimits;
+import io.braid.broker.replication.HighWatermarks;
+import io.braid.broker.replication.PeerConnections;
+import io.braid.broker.shard.InSyncChangeBatches;
+import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.replica.ReplicaConfig;
+import io.braid.controller.Command;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.Endpoint;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import io.braid.log.LogDirectory;
+import io.braid.log.config.LogConfig;
+import io.braid.protocol.network.InFlightBytes;
+import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.network.ProtocolServer;
+import io.braid.protocol.network.ReservedPort;
+import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.network.SharedBudget;
+import io.braid.quorum.BrokerSession;
+import io.braid.quorum.ControllerChannel;
+import io.braid.quorum.ControllerConnector;
+import io.braid.quorum.QuorumInfo;
+import io.braid.quorum.QuorumNode;
+import io.braid.quorum.SessionConfig;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The broker in this process: shards, client listeners, and the session with the controllers.
+ *
+ * <p>Made in three steps: {@link #prepare} opens the directories and begins to recover; {@link #register} begins to register;
+ * {@link #serve} waits for both, listens to clients, takes leadership and lets their requests in. Owned by the thread that
+ * starts and stops the node.
+ */
+final class BrokerRole implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerRole.class);
+    private static final long REGISTER_TIMEOUT_S = 120;
+    private static final long RECOVERY_TIMEOUT_S = 10;
+    private static final long LEAVE_TIMEOUT_S = 5;
+
+    /** Clients that hear from the former leader who leads now go there at once; who only loses its connection must ask first. */
+    private static final long FAREWELL_MS = 150;
+
+    /** For what followers have not acknowledged yet when this broker leaves. */
+    private static final long QUIESCE_MS = 200;
+
+    /** Shards find out within a few milliseconds of each other that a follower has caught up. */
+    private static final long IN_SYNC_ROUND_MS = 20;
+
+    private static final long CUT_OFF_INTERVAL_MS = 500;
+    private static final long SPACE_INTERVAL_MS = 1000;
+    private static final long STATE_INTERVAL_MS = 1000;
+    private static final long TOTALS_INTERVAL_MS = 5000;
+    private static final long CENSUS_INTERVAL_MS = 10_000;
+    private static final long TRAFFIC_INTERVAL_MS = 10_000;
+
+    private final NodeConfig config;
+    private final NodeSecurity security;
+    private final DirectMemory memory;
+    private final LogDirectories directories;
+    private final Shards shards;
+    private final ImageFollower follower;
+    private final SessionMetadata metadata;
+    private final SessionMembership membership = new SessionMembership();
+    private final ReplicationRole replication;
+    private final StartGate gate = new StartGate();
+    private final InFlightBytes inFlight;
+    private final Set<String> gateways;
+    private final TopicSettingsCache topicSettings;
+    private final PeerConnections peers;
+    private final EmptyTopics emptyTopics;
+    private final NodeHandlers handlers;
+    private final List<ReservedPort> ports;
+    private final List<ProtocolServer> servers = new ArrayList<>();
+    private final EventLoopGroup group;
+    private final NodeMetrics metrics;
+    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(runnable -> {
+        Thread thread = new Thread(runnable, "braid-timers");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final CompletableFuture<Void> recovered;
+    private final AtomicReference<QuorumNode.FatalListener> fatal = new AtomicReference<>((reason, cause) -> {});
+    private final LogCleaner cleaner;
+    private final ClientConnections connections;
+    private Optional<Gateway> gateway = Optional.empty();
+    private Optional<HttpApi> http = Optional.empty();
+    private CompletableFuture<Void> rehearsed = CompletableFuture.completedFuture(null);
+    private BrokerSession session;
+
+    private BrokerRole(
+            NodeConfig config,
+            StateMemory state,
+            NodeSecurity security,
+            Map<Path, LogDirectory> usable,
+            LogConfig logConfig,
+            List<ReservedPort> ports,
+            EventLoopGroup group,
+            NodeMetrics metrics,
+            NodeHandlers.Quorum quorum)
+            throws IOException {
+        this.config = config;
+        this.security = security;
+        this.memory = DirectMemory.of(config);
+        memory.log(config.values());
+        this.ports = ports;
+        this.group = group;
+        this.metrics = metrics;
+        LogDirectories logs = new LogDirectories(config.log().directories(), usable);
+        this.directories = logs;
+        this.metadata = new SessionMetadata(metrics.commands());
+        this.shards = new Shards(
+                new ReplicaConfig(
+                        config.node().nodeId(),
+                        logConfig.flush(),
+                        config.replication().lagTimeMaxMs()),
+                logs,
+                config.requests().shardThreads(),
+                new InSyncChangeBatches(
+                        metadata::submit,
+                        () -> metadata.image().metadataVersion() >= MetadataVersion.IN_SYNC_ROUNDS,
+                        CompletableFuture.delayedExecutor(IN_SYNC_ROUND_MS, TimeUnit.MILLISECONDS, Runnable::run)),
+                (batches, records, bytes) -> metrics.log().onAppended(batches, bytes, records));
+        this.topicSettings = new TopicSettingsCache(
+                new TopicConfigs(config.values()), config.node().nodeId());
+        this.cleaner = new LogCleaner(
+                CleanerConfig.of(config.values()),
+                shards,
+                () -> new CompactedTopics(metadata.image(), topicSettings),
+                metrics.cleaner());
+        this.peers = new PeerConnections(membership, group, security.cluster().options());
+        this.handlers = new NodeHandlers(config, metadata, shards, logs, topicSettings, metrics, quorum, memory, peers);
+        this.inFlight = new InFlightBytes(memory.requestBytes());
+        this.gateways = GatewayView.of(config).listeners();
+        this.connections = new ClientConnections(config.values(), handlers.background());
+        connections.quota().admit(handlers.quotas()::admits);
+        this.emptyTopics = new EmptyTopics(
+                config.node().nodeId(),
+                metadata,
+                shards,
+                peers,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        this.replication = ReplicationRole.bind(
+                config,
+                security.cluster(),
+                shards,
+                membership,
+                context -> {
+                    switch (context.apiKey()) {
+                        case ReplicationApis.EMPTY_TOPICS -> emptyTopics.handle(context);
+                        case ReplicationApis.STORED_BYTES -> handlers.stored().handle(context);
+                        default -> handlers.transactions().peerHandler().handle(context);
+                    }
+                },
+                new RemoteClients(
+                        config.node().nodeId(), metadata, handlers.table(), gate, inFlight, handlers::endFetchWait),
+                group,
+                metrics.requests(),
+                memory);
+        shards.onFollowing(replication.followed());
+        LiveSettings settings = new LiveSettings(config, logs, cleaner, handlers, connections);
+        this.follower = new ImageFollower(
+                shards,
+                image -> {
+                    replication.onImage(image);
+                    settings.onImage(image);
+                },
+                (image, changes) -> {
+                    handlers.groups().apply(image, changes);
+                    handlers.transactions().apply(image);
+                    handlers.quotas().onImage(image, changes);
+                });
+        gauges(metrics);
+        this.recovered = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        shards.recover();
+                    } catch (IOException e) {
+                        throw new java.io.UncheckedIOException(e);
+                    }
+                },
+                runnable -> new Thread(runnable, "braid-recovery").start());
+        ShardTotals totals = new ShardTotals(shards);
+        totals.bind(metrics.gauges());
+        shards.partitionBudget().limitTo(state.limit(StateMemory.Kind.PARTITIONS));
+        every(STATE_INTERVAL_MS, () -> shareStateMemory(state, totals));
+        every(SPACE_INTERVAL_MS, this::pollDirectories);
+        every(TOTALS_INTERVAL_MS, totals::refresh);
+        every(TOTALS_INTERVAL_MS, () -> handlers.transactions().measure(System.currentTimeMillis()));
+        every(TOTALS_INTERVAL_MS, replication::expire);
+        every(AuditedAuthorizer.INTERVAL_MS, handlers.refusals()::tellRepetitions);
+        handlers.groups().measureBy(highWatermarks());
+        every(TRAFFIC_INTERVAL_MS, new TrafficShown());
+        every(TrafficHistory.STEP_MS, () -> metrics.history().sample(System.currentTimeMillis()));
+        every(CENSUS_INTERVAL_MS, () -> {
+            var unused = handlers.groups().census().thenAccept(metrics.groups()::onCensus);
+        });
+    }
+
+    /** Reports what each kind of state uses, and applies the limits that follow from that. */
+    private void shareStateMemory(StateMemory state, ShardTotals totals) {
+        SharedBudget sessions = handlers.clients().sessionHeap();
+        state.report(StateMemory.Kind.METADATA, metadata.image().footprint());
+        state.report(StateMemory.Kind.PARTITIONS, shards.partitionBudget().usedBytes());
+        state.report(StateMemory.Kind.PRODUCERS, totals.producerBytes());
+        state.report(StateMemory.Kind.COORDINATORS, handlers.coordinatorMemory().usedBytes());
+        state.report(StateMemory.Kind.FETCH_SESSIONS, sessions.used());
+        shards.partitionBudget().limitTo(state.limit(StateMemory.Kind.PARTITIONS));
+        handlers.coordinatorMemory().limitTo(state.limit(StateMemory.Kind.COORDINATORS));
+        sessions.limitTo(state.limit(StateMemory.Kind.FETCH_SESSIONS));
+    }
+
+    /**
+     * Opens the shards' logs and begins to recover them in the background.
+     *
+     * @param directories those of {@code log.dirs} that could be opened
+     * @param ports of {@code listeners}
+     */
+    static BrokerRole prepare(
+            NodeConfig config,
+            StateMemory state,
+            NodeSecurity security,
+            Map<Path, LogDirectory> directories,
+            LogConfig logConfig,
+            List<ReservedPort> ports,
+            EventLoopGroup group,
+            NodeMetrics metrics,
+            NodeHandlers.Quorum quorum)
+            throws IOException {
+        return new BrokerRole(config, state, security, directories, logConfig, ports, group, metrics, quorum);
+    }
+
+    /**
+     * Begins to register with the controllers, which may only be starting, and does not wait for it.
+     *
+     * @param connector for controllers that the metadata names
+     * @param clusterId the cluster that the data belongs to, "" for none yet
+     * @param cleanShutdownEpoch broker epoch of the last run if it ended cleanly, or -1
+     * @param fatal told when the broker must stop
+     */
+    void register(
+            List<ControllerChannel> controllers,
+            ControllerConnector connector,
+            String clusterId,
+            long cleanShutdownEpoch,
+            QuorumNode.FatalListener fatal)
+            throws IOException {
+        this.fatal.set(fatal);
+        SessionConfig defaults = SessionConfig.of(registration(cleanShutdownEpoch));
+        session = BrokerSession.start(
+                new SessionConfig(
+                        defaults.registration(),
+                        clusterId,
+                        Duration.ofMillis(config.quorum().heartbeatIntervalMs()),
+                        Duration.ofMillis(config.quorum().requestTimeoutMs()),
+                        defaults.retryBackoff(),
+                        defaults.commandTimeout()),
+                controllers,
+                connector,
+                fatal);
+    }
+
+    /** Waits until the broker is registered and everything is recovered, and serves. */
+    void serve() throws IOException, InterruptedException {
+        await(session.ready(), "register with the controllers of controller.quorum.voters");
+        metadata.bind(session);
+        membership.bind(session);
+        await(recovered, "recover");
+        session.onImage(follower::follow);
+        follower.begin(session.image());
+        replication.open();
+        makeFirstUsers();
+        storeDecoySecret();
+        listen(); // before others can name this broker as a leader: a client that comes at once waits for a moment, and
+        // is not refused
+        await(session.unfence(), "take leadership");
+        follower.drain();
+        // Images between begin() and now are applied; a leader named by the newest one is ready.
+        follower.begin(session.image());
+        long interval = config.log().retentionCheckIntervalMs();
+        every(interval, () -> shards.retain(new TopicRetention(session.image(), topicSettings)));
+        cleaner.start();
+        every(StoredLimits.POLL_MS, handlers.stored()::poll);
+        if (config.topics().deleteEnabled()) {
+            every(EmptyTopics.POLL_MS, emptyTopics::poll); // without it, none is found empty for long enough
+        }
+        if (config.quorum().balanceIntervalMs() > 0) {
+            every(
+                    PreferredLeaderHandover.INTERVAL_MS,
+                    new PreferredLeaderHandover(
+                            config.node().nodeId(),
+                            config.quorum().balanceIntervalMs(),
+                            metadata,
+                            shards,
+                            System::nanoTime));
+        }
+        Duration silence = Duration.ofMillis(config.quorum().sessionTimeoutMs());
+        every(CUT_OFF_INTERVAL_MS, () -> {
+            if (!session.isHeardWithin(silence)) {
+                shards.onCutOff();
+            }
+        });
+        gate.open(handlers.entrance());
+        // A client needs a moment to learn where to write; by then the log can be written to without delay.
+        rehearsed = CompletableFuture.runAsync(
+                directories::rehearseAppend, runnable -> new Thread(runnable, "braid-rehearsal").start());
+    }
+
+    /** What the leading controller knows of the quorum. */
+    CompletableFuture<QuorumInfo> quorum() {
+        return session.quorum();
+    }
+
+    long brokerEpoch() {
+        return session.brokerEpoch();
+    }
+
+    String clusterId() {
+        return session.image().clusterId();
+    }
+
+    /** What is below {@code /v1} on the HTTP listener; to be called when the broker serves. */
+    HttpService http() {
+        HttpApi opened = HttpInterface.open(config, metadata, handlers, metrics.history(), gateway.orElseThrow());
+        http = Optional.of(opened);
+        return opened;
+    }
+
+    /** Where clients connect, one for each listener in the order of the configuration. */
+    List<InetSocketAddress> addresses() {
+        return servers.stream().map(ProtocolServer::localAddress).toList();
+    }
+
+    /** Where other brokers connect. */
+    InetSocketAddress replicationAddress() {
+        return replication.address();
+    }
+
+    /** Gives up leadership, lets answers out, and closes the logs cleanly. */
+    @Override
+    public void close() {
+        if (session != null && session.brokerEpoch() >= 0) {
+            try {
+                List<Integer> led = ledWithOthers();
+                shards.quiesce(led, QUIESCE_MS).get();
+                session.leave().get(LEAVE_TIMEOUT_S, TimeUnit.SECONDS);
+                if (!led.isEmpty() && ledWithOthers().isEmpty()) {
+                    Thread.sleep(FAREWELL_MS);
+                }
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.warn("event=left_without_handover reason=\"{}\"", e.toString());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        timers.shutdown(); // an interrupt would fail a log directory whose reserve file is being written
+        emptyTopics.close();
+        handlers.stopWatches();
+        http.ifPresent(HttpApi::close);
+        servers.forEach(ProtocolServer::close);
+        gateway.ifPresent(Gateway::close);
+        follower.close();
+        replication.close();
+        handlers.groups().close();
+        handlers.transactions().close();
+        peers.close();
+        cleaner.close();
+        rehearsed.join();
+        awaitRecovered();
+        shards.close();
+        handlers.close();
+        if (session != null) {
+            session.close();
+        }
+    }
+
+    /** A log that is opened after the others were closed would stay open, and the data look like that of a killed process. */
+    private void awaitRecovered() {
+        try {
+            recovered.get(RECOVERY_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("event=stopped_while_recovering reason=\"{}\"", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    // ---- helpers
+
+    /** Shards that this broker leads and another one could lead. */
+    private List<Integer> ledWithOthers() {
+        int self = config.node().nodeId();
+        return session.image().shards().stream()
+                .filter(shard -> shard.leader() == self && shard.replicas().size() > 1)
+                .map(ShardImage::id)
+                .toList();
+    }
+
+    /** Before clients come: one that is refused once may not try again. */
+    private void makeFirstUsers() throws IOException, InterruptedException {
+        Optional<Command> command = security.users().missing(metadata.image());
+        if (command.isPresent()) {
+            await(
+                    metadata.submit(command.get()).thenAccept(made -> {
+                        if (made.ok()) {
+                            LOG.info("event=first_users_made");
+                        } else { // an upgraded cluster, perhaps, whose level has to be raised by a node that runs
+                            LOG.warn("event=first_users_not_made reason=\"{}\"", made.message());
+                        }
+                    }),
+                    "make the users of " + SaslKeys.INITIAL_USERS);
+        }
+    }
+
+    /** A cluster whose users were created by an older release has no secret yet. */
+    private void storeDecoySecret() throws IOException, InterruptedException {
+        Optional<Command> command = DecoyCredentials.missing(metadata.image());
+        if (command.isPresent()) {
+            await(
+                    metadata.submit(command.get()).thenAccept(result -> {
+                        if (!result.ok()) { // the next start or the next change of a user stores it
+                            LOG.warn("event=decoy_secret_not_stored reason=\"{}\"", result.message());
+                        }
+                    }),
+                    "store the secret for unknown users");
+        }
+    }
+
+    private void listen() throws IOException {
+        HandlerTable table = handlers.table();
+        NodeConfig.Network network = config.network();
+        gateway = Optional.of(gateway());
+        for (int i = 0; i < ports.size(); i++) {
+            Listener listener = config.listeners().clients().get(i);
+            ReservedPort port = ports.get(i);
+            ServerConfig defaults =
+                    ServerConfig.of(listener.name(), listener.address().host(), port.port());
+            ServerConfig server = defaults.withMaxFrameBytes(
+                            network.maxRequestBytes(),
+                            Math.min(network.maxRequestBytes(), defaults.maxPlainFrameBytes()))
+                    .withConnections(connections.quota())
+                    .withTimeouts(
+                            network.maxIdleMs() < 0 ? Duration.ofDays(36_500) : Duration.ofMillis(network.maxIdleMs()),
+                            defaults.frameTimeout())
+                    .withInFlight(
+                            defaults.maxInFlightRequests(),
+                            Math.max(defaults.maxInFlightBytes(), network.maxRequestBytes()),
+                            (int) Math.min(Integer.MAX_VALUE, network.maxConnectionResponseBytes()),
+                            inFlight)
+                    .withSecurity(security.clients().get(i))
+                    .withBudgets(handlers.clients().connections());
+            Optional<Gateway> passes = gateway.filter(any -> gateways.contains(listener.name()));
+            ProtocolServer bound = port.handOver(() -> ProtocolServer.bind(
+                    server,
+                    passes.map(Gateway::catalog).orElse(table.catalog()),
+                    group,
+                    passes.map(handlers.responses()::before).orElse(gate),
+                    metrics.requests()));
+            servers.add(bound);
+            if (server.security().tls().isPresent()) {
+                metrics.gauges().bind(NodeGauges.Depth.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
+            }
+        }
+        metrics.gauges().bind(NodeGauges.Level.REQUEST_BYTES_HELD, inFlight::usedBytes);
+    }
+
+    /** For the listeners that are gateways, and for HTTP. */
+    private Gateway gateway() {
+        Gateway made = new Gateway(
+                config.node().nodeId(),
+                metadata,
+                handlers.table(),
+                gate,
+                handlers::endFetchWait,
+                security.cluster().options().withMemory(new LargeFrames(memory.fetchBytes())),
+                new Gateway.Settings(
+                        config.values().get(GatewayKeys.HOLD_MS),
+                        config.values().get(GatewayKeys.HOLD_MAX_BYTES),
+                        handlers.clients().sessionHeap()));
+        metrics.gauges().bind(NodeGauges.Depth.PURGATORY, "gateway", made::heldRequests);
+        metrics.gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, made::heldBytes);
+        return made;
+    }
+
+    /** Of every broker, this one included. */
+    private HighWatermarks highWatermarks() {
+        HighWatermarks here = new LedHighWatermarks(metadata::image, shards);
+        int self = config.node().nodeId();
+        return (broker, partitions) -> (broker == self ? here : replication.peers()).ask(broker, partitions);
+    }
+
+    private void gauges(NodeMetrics metrics) {
+        NodeGauges gauges = metrics.gauges();
+        for (int i = 0; i < shards.threadCount(); i++) {
+            int thread = i;
+            gauges.bind(NodeGauges.Depth.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
+        }
+        gauges.bind(NodeGauges.Depth.PURGATORY, "fetch", handlers::waitingFetches);
+        gauges.bind(NodeGauges.Depth.PURGATORY, "produce", handlers::waitingProduces);
+        gauges.bind(NodeGauges.Depth.PURGATORY, "watch", handlers::waitingWatches);
+        gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, handlers::fetchBytesHeld);
+        gauges.bind(NodeGauges.Level.READER_QUEUE, handlers::readerQueue);
+        gauges.bind(NodeGauges.Level.FETCH_SESSIONS, handlers::fetchSessions);
+        gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
+        gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> metadata.image().version());
+        gauges.bind(NodeGauges.Level.TOPICS, () -> metadata.image().topicCount());
+        new ClusterGauges(config.node().nodeId(), metadata::image).bind(gauges);
+        for (Path directory : config.log().directories()) {
+            gauges.bind(NodeGauges.Depth.DISK_FREE, directory.toString(), directory.toFile()::getUsableSpace);
+            gauges.bind(NodeGauges.Depth.DISK_SIZE, directory.toString(), directory.toFile()::getTotalSpace);
+        }
+    }
+
+    /** Shows the traffic since it was shown last. Confined to the timers' thread. */
+    private final class TrafficShown implements Runnable {
+        private long lastNs = System.nanoTime();
+
+        @Override
+        public void run() {
+            long nowNs = System.nanoTime();
+            metrics.traffic()
+                    .publish(nowNs - lastNs, id -> metadata.image().topic(id).map(TopicImage::name));
+            metrics.quotas()
+                    .publish(
+                            nowNs - lastNs,
+                            QuotaLevel.of(metadata.image(), handlers.stored().stored()));
+            lastNs = nowNs;
+        }
+    }
+
+    private void pollDirectories() {
+        shards.pollDirectories();
+        if (directories.allFailed()) {
+            fatal.get().onFatal("every one of log.dirs has failed", null);
+        }
+    }
+
+    /** Runs a task again and again; one that fails is logged and runs again. */
+    private void every(long intervalMs, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("event=timer_failed", e);
+            }
+        };
+        var unused = timers.scheduleWithFixedDelay(guarded, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    private Command.RegisterBroker registration(long cleanShutdownEpoch) throws IOException {
+        List<Endpoint> endpoints = new ArrayList<>();
+        List<Listener> advertised = config.listeners().advertised();
+        for (int i = 0; i < advertised.size(); i++) {
+            HostPort told = advertised.get(i).address();
+            int port = told.port() == 0 ? ports.get(i).port() : told.port();
+            endpoints.add(new Endpoint(advertised.get(i).name(), told.host(), port));
+        }
+        endpoints.add(replication.endpoint());
+        return new Command.RegisterBroker(
+                config.node().nodeId(),
+                Uuid.randomUuid(),
+                bootId(),
+                directories.directoryIds(),
+                endpoints,
+                config.node().rack(),
+                MetadataVersion.supported(),
+                cleanShutdownEpoch);
+    }
+
+    /** Of this run of the machine, "" where the system does not tell. */
+    private static String bootId() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).trim();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private static void await(CompletableFuture<Void> step, String what) throws IOException, InterruptedException {
+        try {
+            step.get(REGISTER_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() instanceof java.io.UncheckedIOException u ? u.getCause() : e.getCause();
+            throw new IOException("the broker could not " + what + ": " + cause.getMessage(), cause);
+        } catch (TimeoutException e) {
+            throw new IOException("the broker could not " + what + " within " + REGISTER_TIMEOUT_S + " s", e);
+        }
+    }
+}

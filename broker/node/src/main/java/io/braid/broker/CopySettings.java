@@ -1,0 +1,28 @@
+package io.braid.broker;
+
+import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.CopyLimits;
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.ReplicationKeys;
+import io.braid.image.ClusterImage;
+
+/** The limits of copying as they are now: those of the node's file, and over them what AlterConfigs has set. Immutable. */
+final class CopySettings {
+    private final BrokerConfigs configs;
+    private final int nodeId;
+
+    CopySettings(NodeConfig config) {
+        this.configs = new BrokerConfigs(config.values());
+        this.nodeId = config.node().nodeId();
+    }
+
+    CopyLimits of(ClusterImage image) {
+        DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
+        long rate = configs.effective(ReplicationKeys.CATCH_UP_BYTES_PER_SECOND, dynamic);
+        long throttledRate = configs.effective(ReplicationKeys.FOLLOWER_THROTTLED_RATE, dynamic);
+        return new CopyLimits(
+                Math.min(rate, Math.max(ReplicationKeys.LEAST_BYTES_PER_SECOND, throttledRate)),
+                configs.effective(ReplicationKeys.MOVE_MAX_CONCURRENT, dynamic));
+    }
+}

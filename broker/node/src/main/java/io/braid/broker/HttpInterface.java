@@ -1,0 +1,129 @@
+package io.braid.broker;
+
+import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.config.HostPort;
+import io.braid.broker.config.Listener;
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.SslKeys;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.gateway.Gateway;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.Description;
+import io.braid.broker.http.api.HttpApi;
+import io.braid.broker.http.api.HttpLogin;
+import io.braid.broker.http.api.Route;
+import io.braid.broker.http.api.Router;
+import io.braid.broker.http.cluster.ClusterRoutes;
+import io.braid.broker.http.group.GroupRoutes;
+import io.braid.broker.http.record.RecordRoutes;
+import io.braid.broker.http.topic.TopicRoutes;
+import io.braid.broker.metrics.TrafficHistory;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Puts the HTTP interface together. Stateless. */
+final class HttpInterface {
+    private static final int THREADS = 2;
+
+    private HttpInterface() {}
+
+    static HttpApi open(
+            NodeConfig config,
+            MetadataSource metadata,
+            NodeHandlers handlers,
+            TrafficHistory history,
+            Gateway gateway) {
+        Cluster cluster = new Cluster(config.node().nodeId(), metadata, handlers.refusals(), handlers.names());
+        return new HttpApi(
+                new Router(routes(cluster, history, handlers.coordinatorMemory())),
+                gateway,
+                threads(),
+                names(config),
+                login(config, handlers),
+                memoryBytes(config));
+    }
+
+    private static long memoryBytes(NodeConfig config) {
+        long share = Runtime.getRuntime().maxMemory() / 100 * config.values().get(NodeKeys.HTTP_MEMORY_PERCENT);
+        return Math.max(HttpLimits.MIN_MEMORY_BYTES, share);
+    }
+
+    static List<Route> routes(Cluster cluster, TrafficHistory history, CoordinatorMemory coordinators) {
+        List<Route> routes = new ArrayList<>();
+        routes.add(Description.route());
+        routes.addAll(new ClusterRoutes(cluster, history, coordinators, version()).routes());
+        routes.addAll(new GroupRoutes(cluster).routes());
+        routes.addAll(new TopicRoutes(cluster).routes());
+        routes.addAll(new RecordRoutes(cluster).routes());
+        return routes;
+    }
+
+    /** As the command line has it, which every release has beside the broker; "" without it. */
+    private static String version() {
+        Properties build = new Properties();
+        try (InputStream file = HttpInterface.class.getResourceAsStream("/io/braid/cli/build.properties")) {
+            if (file != null) {
+                build.load(file);
+            }
+        } catch (IOException e) {
+            return "";
+        }
+        String version = build.getProperty("version", "");
+        return version.startsWith("$") ? "" : version;
+    }
+
+    /** Whoever has to show who he is to use Kafka's protocol has to do so here. */
+    private static HttpLogin login(NodeConfig config, NodeHandlers handlers) {
+        boolean secured = AccessConfig.of(config.values()).enabled();
+        boolean openToOthers = false;
+        for (Listener listener : config.listeners().clients()) {
+            ListenerConfig settings = ListenerConfig.of(config.values(), listener);
+            secured |= settings.hasSasl()
+                    || (settings.hasTls() && settings.get(SslKeys.CLIENT_AUTH).equals("required"));
+            openToOthers |= !isLoopback(listener.address().host());
+        }
+        return new HttpLogin(secured, openToOthers, handlers.passwords()::check);
+    }
+
+    private static boolean isLoopback(String host) {
+        return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
+    }
+
+    /** Hosts that the configuration knows this node by. */
+    private static List<String> names(NodeConfig config) {
+        NodeConfig.Listeners listeners = config.listeners();
+        Stream<HostPort> told = Stream.concat(listeners.clients().stream(), listeners.advertised().stream())
+                .map(Listener::address);
+        return Stream.concat(
+                        Stream.concat(Stream.of(listeners.admin()), told).map(HostPort::host),
+                        config.values().get(NodeKeys.HTTP_HOST_NAMES).stream())
+                .filter(host -> !host.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    private static ExecutorService threads() {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("braid-http", true));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+}

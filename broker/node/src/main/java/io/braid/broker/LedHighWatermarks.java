@@ -1,0 +1,152 @@
+package io.braid.broker;
+
+import io.braid.broker.peer.HighWatermarksRequest.Partition;
+import io.braid.broker.peer.PartitionEnd;
+import io.braid.broker.replication.HighWatermarks;
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.view.ViewReader;
+import io.braid.broker.view.ViewedLog;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The high watermarks of the partitions that this broker leads, looked up on the shards' threads. Views require reading the log, which a dedicated thread
+ * does. Thread-safe.
+ */
+final class LedHighWatermarks implements HighWatermarks {
+    private static final Logger LOG = LoggerFactory.getLogger(LedHighWatermarks.class);
+
+    /** Views that are not measured within this time are reported as unknown, before a peer's request times out. */
+    private static final long VIEWS_TIMEOUT_MS = 4000;
+
+    private static final int MAX_QUEUED_REQUESTS = 256;
+
+    /** A partition of a view and its index in the request. */
+    private record View(int index, ViewedLog log, long shardHighWatermark) {}
+
+    private final Supplier<ClusterImage> image;
+    private final Shards shards;
+
+    /** Its thread exits when idle, so it needs no shutdown. A discarded task ends in the timeout. */
+    private final Executor counter = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_QUEUED_REQUESTS),
+            task -> {
+                Thread thread = new Thread(task, "braid-view-lag");
+                thread.setDaemon(true);
+                return thread;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    LedHighWatermarks(Supplier<ClusterImage> image, Shards shards) {
+        this.image = image;
+        this.shards = shards;
+    }
+
+    /** Answers for this broker, whoever was asked for. */
+    @Override
+    public CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions) {
+        ClusterImage now = image.get();
+        AtomicReferenceArray<PartitionEnd> found = new AtomicReferenceArray<>(partitions.size());
+        Map<Integer, List<Integer>> byShard = new HashMap<>();
+        for (int i = 0; i < partitions.size(); i++) {
+            found.set(i, PartitionEnd.UNKNOWN);
+            int partition = partitions.get(i).partition();
+            Optional<TopicImage> topic =
+                    now.topic(partitions.get(i).topicId()).filter(known -> partition < known.partitionCount());
+            if (topic.isPresent()) {
+                byShard.computeIfAbsent(topic.get().shardOf(partition), id -> new ArrayList<>())
+                        .add(i);
+            }
+        }
+        Queue<View> views = new ConcurrentLinkedQueue<>();
+        List<CompletableFuture<Void>> looks = new ArrayList<>();
+        byShard.forEach((shardId, indices) -> looks.add(look(shardId, indices, partitions, found, views)));
+        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
+                .thenCompose(done -> measure(views, partitions, found))
+                .thenApply(done -> IntStream.range(0, partitions.size())
+                        .mapToObj(found::get)
+                        .toList());
+    }
+
+    private CompletableFuture<Void> look(
+            int shardId,
+            List<Integer> indices,
+            List<Partition> partitions,
+            AtomicReferenceArray<PartitionEnd> found,
+            Queue<View> views) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        shards.look(
+                shardId,
+                (snapshots, removal) -> {
+                    for (int i : indices) {
+                        Partition of = partitions.get(i);
+                        TopicImage topic = image.get().topic(of.topicId()).orElse(null);
+                        if (topic == null) {
+                            continue;
+                        }
+                        PartitionSnapshot now = ViewReader.look(shards, image, snapshots, topic, of.partition(), -1);
+                        if (now.error() != Errors.NONE || !now.settled()) {
+                            continue;
+                        }
+                        if (now.view().orElse(null) instanceof ViewedLog log) {
+                            views.add(new View(i, log, now.highWatermark()));
+                        } else {
+                            found.set(i, PartitionEnd.at(now.highWatermark()));
+                        }
+                    }
+                },
+                () -> done.complete(null));
+        return done;
+    }
+
+    private CompletableFuture<Void> measure(
+            Queue<View> views, List<Partition> partitions, AtomicReferenceArray<PartitionEnd> found) {
+        if (views.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        counter.execute(() -> {
+            for (View view = views.poll(); view != null && !done.isDone(); view = views.poll()) {
+                found.set(view.index(), measure(view, partitions.get(view.index())));
+            }
+            done.complete(null);
+        });
+        return done.completeOnTimeout(null, VIEWS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static PartitionEnd measure(View view, Partition partition) {
+        try {
+            long end = view.log().highWatermark(view.shardHighWatermark());
+            return partition.committed() < 0
+                    ? PartitionEnd.at(end)
+                    : new PartitionEnd(end, view.log().count(partition.committed(), end));
+        } catch (IOException e) {
+            LOG.debug("event=view_lag_unknown topic={} partition={}", partition.topicId(), partition.partition(), e);
+            return PartitionEnd.UNKNOWN;
+        }
+    }
+}

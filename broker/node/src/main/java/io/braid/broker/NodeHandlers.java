@@ -1,0 +1,407 @@
+package io.braid.broker;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.admin.AdminHandlers;
+import io.braid.broker.admin.InitProducerIdHandler;
+import io.braid.broker.admin.ListingQueue;
+import io.braid.broker.admin.ResponseLimits;
+import io.braid.broker.audit.AuditedAuthorizer;
+import io.braid.broker.audit.ChangeAudit;
+import io.braid.broker.authentication.Passwords;
+import io.braid.broker.authentication.SaslHandlers;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.ShardCoordinatorLog;
+import io.braid.broker.coordinator.ThreadTimer;
+import io.braid.broker.fetch.FetchHandler;
+import io.braid.broker.fetch.FetchLimits;
+import io.braid.broker.group.GroupService;
+import io.braid.broker.group.api.FindCoordinatorHandler;
+import io.braid.broker.group.api.GroupHandlers;
+import io.braid.broker.group.consumer.ConsumerGroupConfig;
+import io.braid.broker.group.consumer.ServerAssignedProtocol;
+import io.braid.broker.handler.GatewayView;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.metadata.DirectBrokersHandler;
+import io.braid.broker.metadata.WatchHandler;
+import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.offset.DeleteRecordsHandler;
+import io.braid.broker.offset.DescribeProducersHandler;
+import io.braid.broker.offset.ListOffsetsHandler;
+import io.braid.broker.offset.OffsetForLeaderEpochHandler;
+import io.braid.broker.offset.PartitionLookup;
+import io.braid.broker.offset.WriteTxnMarkersHandler;
+import io.braid.broker.operate.OperatorHandlers;
+import io.braid.broker.produce.ConfiguredTopicRules;
+import io.braid.broker.produce.ProduceHandler;
+import io.braid.broker.quota.AlterClientQuotasHandler;
+import io.braid.broker.quota.ClientThrottle;
+import io.braid.broker.quota.DescribeClientQuotasHandler;
+import io.braid.broker.quota.QuotaAccounts;
+import io.braid.broker.quota.QuotasPageHandler;
+import io.braid.broker.quota.StoredLimits;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.ShardTransactions;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SteadyClock;
+import io.braid.broker.topic.LedBytes;
+import io.braid.broker.topic.LogDirs;
+import io.braid.broker.topic.SortedTopicNames;
+import io.braid.broker.transaction.Join;
+import io.braid.broker.transaction.Joined;
+import io.braid.broker.transaction.api.CoordinatedProducers;
+import io.braid.broker.transaction.api.TransactionHandlers;
+import io.braid.broker.transaction.coordinator.TransactionService;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.TopicImage;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.watch.MetadataWatchRequest;
+import io.braid.protocol.watch.MetadataWatchResponse;
+import io.braid.protocol.watch.WatchApi;
+import io.braid.quorum.QuorumInfo;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Makes the handlers of all requests and the thread pools they share. Thread-safe once made. */
+final class NodeHandlers implements AutoCloseable {
+    private static final int LONGEST_FETCH_WAIT_MS = 5 * 60_000;
+
+    /** Asks a controller what it knows of the quorum. */
+    @FunctionalInterface
+    interface Quorum {
+        CompletableFuture<QuorumInfo> info();
+    }
+
+    private final ThreadPoolExecutor readers;
+    private final ThreadPoolExecutor checkers;
+    private final ThreadPoolExecutor background;
+    private final FetchHandler fetch;
+    private final ProduceHandler produce;
+    private final CoordinatorMemory coordinatorMemory;
+    private final GroupService groups;
+    private final TransactionService transactions;
+    private final WatchHandler watch;
+    private final SaslHandlers logins;
+    private final HandlerTable table;
+    private final ClientMemory clients;
+    private final ResponseLimits responses;
+    private final QuotaAccounts quotas;
+    private final ClientThrottle throttle;
+    private final StoredLimits stored;
+    private final AuditedAuthorizer refusals;
+    private final SortedTopicNames names = new SortedTopicNames();
+
+    NodeHandlers(
+            NodeConfig config,
+            SessionMetadata metadata,
+            Shards shards,
+            LogDirectories logs,
+            TopicSettingsCache topicSettings,
+            NodeMetrics metrics,
+            Quorum quorum,
+            DirectMemory memory,
+            PeerCalls peers)
+            throws IOException {
+        clients = ClientMemory.of(config, memory);
+        readers = pool("braid-reader", config.requests().readerThreads());
+        Executor coldReads = read -> {
+            metrics.log().onColdRead();
+            readers.execute(read);
+        };
+        checkers = pool("braid-check", Math.max(2, Runtime.getRuntime().availableProcessors()));
+        background = pool("braid-admin", 2);
+        refusals = new AuditedAuthorizer(AccessConfig.of(config.values())
+                .authorizer(() -> metadata.image().acls()));
+        Authorizer authorizer = refusals;
+        PartitionLookup lookup = new PartitionLookup(shards, metadata, authorizer, coldReads);
+        quotas = new QuotaAccounts(System::nanoTime, metrics.quotas());
+        fetch = new FetchHandler(
+                config.node().nodeId(),
+                config.requests().rackAwareFetch(),
+                shards,
+                metadata,
+                coldReads,
+                new FetchLimits(
+                        config.requests().fetchMaxBytes(),
+                        clients.sessionSlots(),
+                        clients.sessionHeap(),
+                        LONGEST_FETCH_WAIT_MS,
+                        memory.fetchBytes()),
+                metrics.traffic(),
+                authorizer,
+                quotas::readQuota);
+        LogDirs logDirs = new ShardLogDirs(logs, shards);
+        stored = new StoredLimits(
+                config.node().nodeId(),
+                metadata,
+                new LedBytes(config.node().nodeId(), metadata, logDirs, names, background),
+                peers,
+                background,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        produce = new ProduceHandler(
+                shards,
+                metadata::image,
+                new ConfiguredTopicRules(topicSettings, stored::refusal),
+                authorizer,
+                checkers,
+                System::currentTimeMillis,
+                metrics.traffic(),
+                clients.responses());
+        ProducerIds producerIds = new ProducerIds(config.node().nodeId(), metadata);
+        PoolPolicy pools = new PoolPolicy(config.quorum().shardsPerPool(), PoolPolicy.DEFAULT.minBrokers());
+        ToIntFunction<TopicImage> minInSyncReplicas =
+                topic -> topicSettings.of(metadata.image(), topic).minInsyncReplicas();
+        coordinatorMemory =
+                CoordinatorMemory.of(config.values(), Runtime.getRuntime().maxMemory());
+        metrics.groups().watch(coordinatorMemory);
+        groups = new GroupService(
+                new GroupService.Node(
+                        config.node().nodeId(),
+                        config.values(),
+                        pools,
+                        metadata,
+                        topic -> new ShardCoordinatorLog(
+                                shards,
+                                topic,
+                                () -> metadata.image().topic(topic.name()).orElse(topic),
+                                minInSyncReplicas,
+                                coldReads),
+                        this::join,
+                        new ThreadTimer("braid-groups"),
+                        SteadyClock.SYSTEM::nowMs,
+                        background,
+                        coordinatorMemory,
+                        metrics.groups()),
+                new ServerAssignedProtocol(
+                        ConsumerGroupConfig.of(config.values(), config.node().nodeId())));
+        ShardTransactions held = new ShardTransactions(shards, topic -> metadata.image()
+                .topic(topic)
+                .map(minInSyncReplicas::applyAsInt)
+                .orElse(1));
+        transactions = new TransactionService(new TransactionService.Node(
+                config.node().nodeId(),
+                config.values(),
+                pools,
+                metadata,
+                topic -> new ShardCoordinatorLog(
+                        shards,
+                        topic,
+                        () -> metadata.image().topic(topic.name()).orElse(topic),
+                        of -> TransactionService.minInSyncReplicas(
+                                metadata.image(), of, minInSyncReplicas.applyAsInt(of)),
+                        coldReads),
+                held,
+                groups,
+                peers,
+                producerIds,
+                new ThreadTimer("braid-transactions"),
+                background,
+                coordinatorMemory,
+                metrics.transactions()));
+        shards.onTransactions(transactions);
+        GatewayView gateways = GatewayView.of(config);
+        HandlerTable.Builder builder = HandlerTable.builder();
+        new AdminHandlers(
+                        config,
+                        metadata,
+                        shards::acceptsWrites,
+                        authorizer,
+                        logDirs,
+                        quorum::info,
+                        new InitProducerIdHandler(
+                                authorizer, producerIds, new CoordinatedProducers(transactions.coordinator())),
+                        names,
+                        background)
+                .addTo(builder);
+        builder.kafka(ApiKeys.PRODUCE, produce)
+                .kafka(ApiKeys.FETCH, fetch)
+                .kafka(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(lookup))
+                .kafka(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(lookup))
+                .kafka(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(lookup))
+                .kafka(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersHandler(held, metadata, authorizer))
+                .kafka(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(lookup, topicSettings::of));
+        new GroupHandlers(groups, metadata, authorizer, background).addTo(builder);
+        new TransactionHandlers(transactions.coordinator(), metadata, authorizer).addTo(builder);
+        builder.kafka(
+                ApiKeys.FIND_COORDINATOR,
+                new FindCoordinatorHandler(
+                        groups.coordinator(),
+                        transactions.coordinator(),
+                        authorizer,
+                        listener -> gateways.node(metadata.image(), listener)));
+        new OperatorHandlers(
+                        config.node().nodeId(),
+                        metadata,
+                        authorizer,
+                        shards::statuses,
+                        (image, topic) -> topicSettings.of(image, topic).minInsyncReplicas(),
+                        quorum::info,
+                        gateways.listeners(),
+                        background)
+                .addTo(builder);
+        watch = new WatchHandler(metadata, authorizer, background);
+        builder.vendor(
+                WatchApi.KEY,
+                WatchApi.VERSION,
+                WatchApi.VERSION,
+                MetadataWatchRequest::new,
+                MetadataWatchResponse::new,
+                WatchApi.NAME,
+                watch);
+        builder.vendor(
+                WatchApi.DIRECT_KEY,
+                WatchApi.VERSION,
+                WatchApi.VERSION,
+                MetadataWatchRequest::new,
+                MetadataWatchResponse::new,
+                WatchApi.DIRECT_NAME,
+                new DirectBrokersHandler(metadata, authorizer, DirectBrokersHandler.listeners(config)));
+        builder.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(metadata, authorizer))
+                .vendor(PageApis.api(PageApis.QUOTAS), new QuotasPageHandler(metadata, authorizer, background))
+                .kafka(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(metadata, authorizer));
+        logins = SaslHandlers.of(config, metadata, authorizer);
+        logins.addTo(builder);
+        table = builder.build();
+        responses = new ResponseLimits(clients.responses(), table);
+        throttle = new ClientThrottle(table, metadata::image, authorizer, quotas, memory.requestBytes());
+    }
+
+    HandlerTable table() {
+        return table;
+    }
+
+    /** Where the requests of clients go in: whatever stands before the table lets them through to it. */
+    RequestHandler entrance() {
+        return responses.before(new ListingQueue(new ChangeAudit(throttle)));
+    }
+
+    ClientMemory clients() {
+        return clients;
+    }
+
+    ResponseLimits responses() {
+        return responses;
+    }
+
+    QuotaAccounts quotas() {
+        return quotas;
+    }
+
+    StoredLimits stored() {
+        return stored;
+    }
+
+    AuditedAuthorizer refusals() {
+        return refusals;
+    }
+
+    Passwords passwords() {
+        return logins.passwords();
+    }
+
+    /** The names of all topics. */
+    SortedTopicNames names() {
+        return names;
+    }
+
+    CoordinatorMemory coordinatorMemory() {
+        return coordinatorMemory;
+    }
+
+    GroupService groups() {
+        return groups;
+    }
+
+    TransactionService transactions() {
+        return transactions;
+    }
+
+    /** Groups and transactions need each other; nobody asks before both are there. */
+    private CompletableFuture<Joined> join(Join request) {
+        return transactions.join(request);
+    }
+
+    /** A few threads for what would hold up others. */
+    Executor background() {
+        return background;
+    }
+
+    /** Another number of threads for what may have to wait for the disk. */
+    void resizeReaders(int threads) {
+        if (threads > readers.getMaximumPoolSize()) {
+            readers.setMaximumPoolSize(threads);
+            readers.setCorePoolSize(threads);
+        } else {
+            readers.setCorePoolSize(threads);
+            readers.setMaximumPoolSize(threads);
+        }
+    }
+
+    int waitingWatches() {
+        return watch.waiting();
+    }
+
+    /** Nothing waits any more for the metadata to change: the node stops. */
+    void stopWatches() {
+        watch.stop();
+    }
+
+    /** Has a client's fetch answered with what there is; on the event loop of its connection. */
+    void endFetchWait(ConnectionState client) {
+        fetch.endWait(client);
+    }
+
+    int waitingFetches() {
+        return fetch.waiting();
+    }
+
+    int waitingProduces() {
+        return produce.waiting();
+    }
+
+    int fetchSessions() {
+        return fetch.sessions();
+    }
+
+    long fetchBytesHeld() {
+        return fetch.heldBytes();
+    }
+
+    int readerQueue() {
+        return readers.getQueue().size();
+    }
+
+    @Override
+    public void close() {
+        readers.shutdown();
+        checkers.shutdown();
+        background.shutdown();
+        logins.close();
+    }
+
+    /** A fixed pool; its queue is bounded by the requests that connections may have in flight. */
+    private static ThreadPoolExecutor pool(String name, int threads) {
+        AtomicInteger count = new AtomicInteger();
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), runnable -> {
+                    Thread thread = new Thread(runnable, name + "-" + count.getAndIncrement());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}

@@ -1,0 +1,106 @@
+package io.braid.broker;
+
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.operator.ShardStatus;
+import io.braid.broker.shard.Shards;
+import io.braid.controller.Command;
+import io.braid.controller.LeaderBalance;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands leadership of shards back to their preferred leader once it is in sync again.
+ *
+ * <p>Appends to a shard pause until everything in its log is committed, so that no replica has to truncate its log. The preferred leader
+ * has just started and still runs cold code. It therefore gets one shard first, the least written one, then two, four and so on, so that
+ * only few clients notice. Runs every {@value #INTERVAL_MS} ms on one thread.
+ */
+final class PreferredLeaderHandover implements Runnable {
+    static final long INTERVAL_MS = 1000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaderHandover.class);
+    private static final long COMMIT_WAIT_MS = 200;
+
+    private final int self;
+    private final long patienceNs;
+    private final MetadataSource metadata;
+    private final Shards shards;
+    private final LongSupplier nanoTime;
+    private volatile boolean busy;
+    private int atOnce;
+    private long beginNs;
+
+    /** @param patienceMs that something has to be due for */
+    PreferredLeaderHandover(int self, long patienceMs, MetadataSource metadata, Shards shards, LongSupplier nanoTime) {
+        this.self = self;
+        this.patienceNs = TimeUnit.MILLISECONDS.toNanos(patienceMs);
+        this.metadata = metadata;
+        this.shards = shards;
+        this.nanoTime = nanoTime;
+    }
+
+    @Override
+    public void run() {
+        Set<Integer> due = LeaderBalance.dueFrom(metadata.image(), self);
+        if (due.isEmpty()) {
+            atOnce = 0;
+        } else if (atOnce == 0) {
+            atOnce = 1;
+            beginNs = nanoTime.getAsLong() + patienceNs;
+        } else if (!busy && nanoTime.getAsLong() - beginNs >= 0) {
+            giveBack(due, atOnce);
+            atOnce = Math.min(2 * atOnce, 1 << 20);
+        }
+    }
+
+    private void giveBack(Set<Integer> due, int most) {
+        busy = true;
+        var unused = shards.statuses()
+                .thenCompose(statuses -> giveBack(leastWritten(due, statuses, most)))
+                .whenComplete((done, failure) -> busy = false);
+    }
+
+    /** Those that keep the fewest clients waiting. */
+    static List<Integer> leastWritten(Set<Integer> due, List<ShardStatus> statuses, int most) {
+        return statuses.stream()
+                .filter(shard -> due.contains(shard.shardId()))
+                .sorted(Comparator.comparingLong(ShardStatus::appendedBytes))
+                .limit(most)
+                .map(ShardStatus::shardId)
+                .toList();
+    }
+
+    private CompletableFuture<Void> giveBack(List<Integer> some) {
+        return shards.quiesce(some, COMMIT_WAIT_MS)
+                .thenCompose(quiet -> elect(quiet).thenAccept(elected -> shards.resume(without(elected, some))))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        shards.resume(some);
+                    }
+                });
+    }
+
+    /** Those that have another leader now: they take no appends until the news of it is here. */
+    private CompletableFuture<List<Integer>> elect(List<Integer> quiet) {
+        if (quiet.isEmpty()) {
+            return CompletableFuture.completedFuture(quiet);
+        }
+        LOG.info("event=leads_given_back shards={}", quiet.size());
+        return metadata.submit(new Command.ElectLeaders(Command.Election.PREFERRED, quiet))
+                .thenApply(result -> result.items().stream()
+                        .filter(item -> item.error() == Errors.NONE)
+                        .map(item -> Integer.valueOf(item.name()))
+                        .toList());
+    }
+
+    private static List<Integer> without(List<Integer> some, List<Integer> all) {
+        return all.stream().filter(id -> !some.contains(id)).toList();
+    }
+}

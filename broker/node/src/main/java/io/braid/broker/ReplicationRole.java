@@ -1,0 +1,208 @@
+package io.braid.broker;
+
+import io.braid.broker.config.CopyLimits;
+import io.braid.broker.config.HostPort;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.ClusterView;
+import io.braid.broker.replication.HighWatermarks;
+import io.braid.broker.replication.LeaderLinks;
+import io.braid.broker.replication.PeerHighWatermarks;
+import io.braid.broker.replication.ReplicaFetchSettings;
+import io.braid.broker.replication.ReplicationHandler;
+import io.braid.broker.shard.FollowListener;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.tls.ClusterTls;
+import io.braid.image.ClusterImage;
+import io.braid.image.Endpoint;
+import io.braid.protocol.network.InFlightBytes;
+import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.network.NetworkListener;
+import io.braid.protocol.network.ProtocolServer;
+import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.network.ServerConfig;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The network of replication in this process: the inter-broker listener, and the links to the leaders this broker follows.
+ * Owned by the thread that starts and stops the node.
+ */
+final class ReplicationRole implements AutoCloseable {
+    private static final int READER_THREADS = 2;
+    private static final int MAX_REQUEST_BYTES = 16 << 20;
+    private static final int MAX_CLIENT_BYTES = 1 << 20; // its client id and its names
+    private static final int MAX_REQUESTS_IN_FLIGHT = 64;
+    private static final int MAX_UNSENT_BYTES = 64 << 20; // acks must be read while entries drain
+    private static final Duration CLOSE_TIMEOUT =
+            Duration.ZERO; // followers wait for news, and will ask again elsewhere
+
+    private final NodeConfig config;
+    private final CopySettings copying;
+    private CopyLimits copyLimits; // owned by the thread that applies images
+    private final ExecutorService readers = readers();
+    private final ReplicationHandler handler;
+    private final LeaderLinks links;
+    private final HighWatermarks peers;
+    private final StartGate gate = new StartGate();
+    private final ProtocolServer server;
+
+    private ReplicationRole(
+            NodeConfig config,
+            ClusterTls tls,
+            Shards shards,
+            ClusterView membership,
+            RequestHandler others,
+            RequestHandler clients,
+            EventLoopGroup group,
+            NetworkListener network,
+            DirectMemory memory)
+            throws IOException {
+        this.config = config;
+        this.copying = new CopySettings(config);
+        this.copyLimits = config.replication().copying();
+        int brokerId = config.node().nodeId();
+        ReplicatedShards replicated = new ReplicatedShards(shards);
+        this.peers = new PeerHighWatermarks(membership, group, tls.options());
+        this.handler = new ReplicationHandler(
+                brokerId,
+                replicated,
+                replicated,
+                new LedHighWatermarks(membership::image, shards),
+                others,
+                clients,
+                membership,
+                readers);
+        NodeConfig.Replication settings = config.replication();
+        this.links = new LeaderLinks(
+                new ReplicaFetchSettings(
+                        brokerId,
+                        settings.fetchMaxBytes(),
+                        settings.fetchWaitMaxMs(),
+                        settings.copying(),
+                        tls.options().withMemory(new LargeFrames(memory.followedBytes()))),
+                replicated,
+                replicated,
+                membership,
+                group);
+        HostPort at = config.listeners().interBroker();
+        ServerConfig defaults = tls.secured(ServerConfig.of(ReplicationApis.LISTENER, at.host(), at.port()));
+        this.server = ProtocolServer.bind(
+                defaults.withMaxFrameBytes(
+                                Math.max(
+                                        MAX_REQUEST_BYTES,
+                                        enclosing(config.network().maxRequestBytes())),
+                                enclosing(MAX_REQUEST_BYTES))
+                        .withInFlight(
+                                MAX_REQUESTS_IN_FLIGHT,
+                                defaults.maxInFlightBytes(),
+                                MAX_UNSENT_BYTES,
+                                new InFlightBytes(memory.replicationBytes())),
+                ReplicationApis.CATALOG,
+                group,
+                gate,
+                network);
+    }
+
+    /** What the largest request of a client takes here, with who the client is. */
+    private static int enclosing(int requestBytes) {
+        return (int) Math.min(Integer.MAX_VALUE, (long) requestBytes + MAX_CLIENT_BYTES);
+    }
+
+    /**
+     * Binds the listener; what comes in waits for {@link #open}.
+     *
+     * @param others answers what other brokers ask beside
+     * @param clients answers what clients of other brokers ask
+     */
+    static ReplicationRole bind(
+            NodeConfig config,
+            ClusterTls tls,
+            Shards shards,
+            ClusterView membership,
+            RequestHandler others,
+            RequestHandler clients,
+            EventLoopGroup group,
+            NetworkListener network,
+            DirectMemory memory)
+            throws IOException {
+        return new ReplicationRole(config, tls, shards, membership, others, clients, group, network, memory);
+    }
+
+    InetSocketAddress address() {
+        return server.localAddress();
+    }
+
+    /** What the other brokers are told. */
+    Endpoint endpoint() {
+        HostPort told = config.listeners().interBrokerAdvertised();
+        return new Endpoint(
+                ReplicationApis.LISTENER,
+                told.host(),
+                told.port() == 0 ? address().getPort() : told.port());
+    }
+
+    /** High watermarks at the other brokers. */
+    HighWatermarks peers() {
+        return peers;
+    }
+
+    /** Told whom to follow. */
+    FollowListener followed() {
+        return links;
+    }
+
+    /** Serves followers from now on. */
+    void open() {
+        gate.open(handler);
+    }
+
+    /** On the thread that applies images, before the shards hear of it. */
+    void onImage(ClusterImage image) {
+        handler.onImage(image);
+        links.onImage(image);
+        CopyLimits limits = copying.of(image);
+        if (!limits.equals(copyLimits)) {
+            copyLimits = limits;
+            links.copy(limits);
+        }
+    }
+
+    /** Lets go of what followers left behind; call it now and then. */
+    void expire() {
+        handler.expire();
+    }
+
+    /** Stops to follow and to serve; what is in flight is dropped. Nothing may be told to {@link #followed} afterwards. */
+    @Override
+    public void close() {
+        links.close();
+        server.close(CLOSE_TIMEOUT);
+        handler.close();
+        readers.shutdown();
+    }
+
+    /** Shards hear of new leaders until they are closed, and then answer followers whose connections are gone: that is dropped. */
+    private static ExecutorService readers() {
+        AtomicInteger count = new AtomicInteger();
+        return new ThreadPoolExecutor(
+                READER_THREADS,
+                READER_THREADS,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                runnable -> {
+                    Thread thread = new Thread(runnable, "braid-replica-reader-" + count.getAndIncrement());
+                    thread.setDaemon(true);
+                    return thread;
+                },
+                new ThreadPoolExecutor.DiscardPolicy());
+    }
+}

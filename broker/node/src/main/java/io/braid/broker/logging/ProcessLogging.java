@@ -1,0 +1,88 @@
+package io.braid.broker.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ConfiguratorRank;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the process logs when nobody configures it: lines of key=value on standard error, because standard output is for what a command prints.
+ * INFO is a change of role or life cycle. Written in Java because reading a file like this takes a tenth of the time that a node
+ * needs to start.
+ *
+ * <p>A file of your own: {@code BRAID_JVM_OPTS=-Dlogback.configurationFile=FILE}.
+ */
+@ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
+public final class ProcessLogging extends ContextAwareBase implements Configurator {
+    private static final List<String> FILES = List.of("logback-test.xml", "logback.xml");
+
+    /** These speak for each connection, or each attempt to reach a node that is away: one line, then a count. */
+    private static final List<String> COUNTED = List.of(
+            "io.braid.protocol.network",
+            "io.braid.broker.authentication",
+            "io.braid.broker.http.AdminServer",
+            "org.apache.ratis");
+
+    private static final Map<String, Level> LEVELS = Map.ofEntries(
+            // Whoever runs a command reads from the command itself that it was refused.
+            Map.entry("io.braid.client.MetadataFollower", Level.ERROR),
+            Map.entry("io.braid.client.RoutingState", Level.ERROR),
+            Map.entry("org.apache.ratis", Level.WARN),
+            // These print stack traces on an ordinary change of leader.
+            Map.entry("org.apache.ratis.client.impl.OrderedAsync", Level.ERROR),
+            Map.entry("org.apache.ratis.grpc.client", Level.ERROR),
+            // A line for each attempt to reach a voter that is down; the node tells once that it is silent.
+            Map.entry("org.apache.ratis.grpc.server.GrpcLogAppender", Level.ERROR),
+            Map.entry("org.apache.ratis.thirdparty", Level.WARN),
+            Map.entry("io.grpc", Level.WARN),
+            Map.entry("io.netty", Level.WARN),
+            Map.entry("net.openhft", Level.WARN),
+            Map.entry("software.chronicle", Level.WARN));
+
+    @Override
+    public ExecutionStatus configure(LoggerContext context) {
+        if (System.getProperty("logback.configurationFile") != null
+                || FILES.stream().anyMatch(file -> getClass().getClassLoader().getResource(file) != null)) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.setLevel(level("braid.log.level", Level.INFO));
+        root.addAppender(standardError(context));
+        LEVELS.forEach((name, level) -> context.getLogger(name).setLevel(level));
+        context.getLogger("org.apache.kafka").setLevel(level("braid.log.kafka", Level.WARN));
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    private static Level level(String property, Level otherwise) {
+        return Level.toLevel(System.getProperty(property), otherwise);
+    }
+
+    private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext context) {
+        RepetitionFilter filter = new RepetitionFilter();
+        filter.setContext(context);
+        COUNTED.forEach(filter::addLogger);
+        filter.start();
+        KeyValueLayout layout = new KeyValueLayout();
+        layout.setContext(context);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(context);
+        encoder.setLayout(layout);
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(context);
+        appender.setName("STDERR");
+        appender.setTarget("System.err");
+        appender.addFilter(filter);
+        appender.setEncoder(encoder);
+        appender.start();
+        return appender;
+    }
+}

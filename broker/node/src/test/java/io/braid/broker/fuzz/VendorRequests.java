@@ -1,0 +1,98 @@
+package io.braid.broker.fuzz;
+
+import io.braid.broker.operator.OperatorApis;
+import io.braid.controller.Command;
+import io.braid.controller.CommandCodec;
+import io.braid.controller.Proposal;
+import io.braid.controller.RequestId;
+import io.braid.protocol.Api;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.watch.WatchApi;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Generates the bodies of Braid's own requests from a table of their layouts. */
+final class VendorRequests {
+    static final ApiCatalog CATALOG =
+            WatchApi.addTo(PageApis.addTo(ApiCatalog.builder())).build();
+
+    /** The fields of each request as type:name. The name selects the plausible value. */
+    private static final Map<Short, String> LAYOUTS = Map.ofEntries(
+            Map.entry(OperatorApis.DESCRIBE_SHARDS, "string:topic"),
+            Map.entry(OperatorApis.SHARD_STATS, "varint:broker_id"),
+            Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
+            Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
+            Map.entry(WatchApi.KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),
+            Map.entry(WatchApi.DIRECT_KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),
+            Map.entry(PageApis.GROUPS, "string:prefix string:after strings:states_filter strings:types_filter"),
+            Map.entry(PageApis.GROUP_MEMBERS, "string:group_id varint:from"),
+            Map.entry(PageApis.GROUP_PARTITIONS, "string:group_id string:after varint:partition boolean:sums_only"),
+            Map.entry(
+                    PageApis.TOPIC_SUMS,
+                    "string:prefix string:separator boolean:stored string:after varint:partition string:after varint:partition"),
+            Map.entry(PageApis.DELETE_TOPICS, "string:spare_prefix string:after varint:max_ms"),
+            Map.entry(PageApis.TRANSACTIONS, "string:after 2:LIST_TRANSACTIONS"),
+            Map.entry(PageApis.ACLS, "string:after 3:DESCRIBE_ACLS"),
+            Map.entry(PageApis.QUOTAS, "string:after 1:DESCRIBE_CLIENT_QUOTAS"));
+
+    private VendorRequests() {}
+
+    /** Returns the API with this key; fails if the fuzzer does not know a key that the node advertises. */
+    static Api api(short key) {
+        return CATALOG.api(key)
+                .or(() -> OperatorApis.CATALOG.api(key))
+                .filter(api -> LAYOUTS.containsKey(key))
+                .orElseThrow(
+                        () -> new IllegalStateException("add the layout of vendor request " + key + " to the fuzzer"));
+    }
+
+    static byte[] body(short key, Choices choices, FieldValues values) {
+        ByteWriter out = new ByteWriter();
+        for (String field : LAYOUTS.get(key).split(" ", -1)) {
+            String type = field.substring(0, field.indexOf(':'));
+            String name = field.substring(type.length() + 1);
+            switch (type) {
+                case "string" -> out.writeBytes(OddStrings.encode(choices.string(values.string("", name))));
+                case "strings" -> {
+                    int count = choices.odd() ? choices.size(30_000) : choices.below(3);
+                    out.writeVarint(count);
+                    for (int i = 0; i < count; i++) {
+                        out.writeBytes(OddStrings.encode(
+                                i < 3 ? choices.string(values.string("", name)) : values.string("", name)));
+                    }
+                }
+                case "boolean" -> out.writeBoolean(values.bool(name));
+                case "varint" -> out.writeVarint((int) choices.number(values.number(name), Integer.SIZE));
+                case "int32" -> out.writeInt32((int) choices.number(values.number(name), Integer.SIZE));
+                case "int64" -> out.writeLong(choices.number(values.number(name), Long.SIZE));
+                case "command" -> out.writeBytes(proposal(choices));
+                default -> { // an enclosed Kafka request; the type is its version
+                    ApiKeys enclosed = ApiKeys.valueOf(name);
+                    values.nextRequest(enclosed);
+                    out.writeBytes(new SchemaWriter(choices, values)
+                            .write(enclosed.messageType.requestSchemas()[Integer.parseInt(type)]));
+                }
+            }
+        }
+        out.writeNoTaggedFields();
+        return out.toByteArray();
+    }
+
+    private static byte[] proposal(Choices choices) {
+        int id = (int) choices.number(choices.below(3), Integer.SIZE);
+        Command command = choices.pick(
+                new Command.CordonBroker(id, choices.oneIn(2)),
+                new Command.UnregisterBroker(id),
+                new Command.AlterPool(id, (int) choices.number(1, Integer.SIZE), Optional.of(choices.oneIn(2))),
+                new Command.ElectLeaders(choices.pick(Command.Election.values()), List.of(id)),
+                new Command.MoveShards(List.of(
+                        new Command.ShardMove(id, List.of((int) choices.number(FuzzedNode.ID, Integer.SIZE))))));
+        byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ONE_UUID, 1, 0), command));
+        return choices.oneIn(2) ? Mutations.mutate(choices, bytes) : bytes;
+    }
+}

@@ -1,0 +1,290 @@
+package io.braid.broker.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.AccessRow.Names;
+import io.braid.broker.node.AccessRow.Right;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.OperatorResponse;
+import io.braid.protocol.Api;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.watch.MetadataWatchRequest;
+import io.braid.protocol.watch.MetadataWatchResponse;
+import io.braid.protocol.watch.WatchApi;
+import io.braid.quorum.message.SubmitCommandResponse;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every request that a node answers, by somebody without rights and by somebody with just those that {@link AccessRows} names. */
+@Timeout(300)
+class AccessTest {
+    private static final String ADMINISTRATOR = "127.0.0.2";
+    private static final String CALLER = "127.0.0.1";
+    private static final Pattern ERROR = Pattern.compile("[eE]rrorCode=(-?\\d+)");
+    private static final Set<Errors> REFUSALS = Set.of(
+            Errors.TOPIC_AUTHORIZATION_FAILED,
+            Errors.GROUP_AUTHORIZATION_FAILED,
+            Errors.CLUSTER_AUTHORIZATION_FAILED,
+            Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    /** They come before a client has said who it is, or say nothing that is worth a right. */
+    private static final Set<Short> FREE =
+            Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
+
+    @TempDir
+    Path data;
+
+    @Test
+    void everyRequestTakesItsRightsAndWithoutThemSaysAndChangesNothing() throws Exception {
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (TestNode node = TestNode.start(
+                        data,
+                        "authorizer.class.name",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "allow.everyone.if.no.acl.found",
+                        "true");
+                RawConnection administrator = new RawConnection(node, ADMINISTRATOR);
+                ProtocolClient caller = ProtocolClient.connect(CALLER, node.port(), catalog(), group)
+                        .get()) {
+            Names hidden = make(node);
+            Names absent = new Names("absent", new Uuid(7, 7), "absent-group", "absent-transaction");
+            List<AccessRow> rows = offered(administrator);
+            grant(
+                    administrator,
+                    ADMINISTRATOR,
+                    "*",
+                    Stream.of(
+                                    ResourceType.TOPIC,
+                                    ResourceType.GROUP,
+                                    ResourceType.TRANSACTIONAL_ID,
+                                    ResourceType.CLUSTER)
+                            .map(type -> new Right(type, AclOperation.ALL))
+                            .toList());
+
+            SoftAssertions softly = new SoftAssertions(); // one run shows all rows that are wrong
+            long before = metadataVersion(caller);
+            for (AccessRow row : rows) {
+                ApiMessage answer = send(caller, row, hidden);
+                softly.assertThat(text(answer, hidden))
+                        .as("what %s says to somebody without rights", name(row))
+                        .isEqualTo(text(send(caller, row, absent), absent));
+                if (!row.request().apply(hidden).toString().contains("hidden")) {
+                    softly.assertThat(answer.toString()).doesNotContain("hidden");
+                }
+                softly.assertThat(isRefused(answer))
+                        .as("%s without rights: %s", name(row), answer)
+                        .isEqualTo(!row.rights().isEmpty());
+            }
+            softly.assertThat(metadataVersion(caller)).as("nothing was changed").isEqualTo(before);
+
+            for (AccessRow row : rows) {
+                for (Right missing : row.rights()) {
+                    List<Right> others = new ArrayList<>(row.rights());
+                    others.remove(missing);
+                    if (!others.isEmpty()) {
+                        grant(administrator, others, hidden);
+                        softly.assertThat(isRefused(send(caller, row, hidden)))
+                                .as("%s without %s", name(row), missing)
+                                .isTrue();
+                        revoke(administrator);
+                    }
+                }
+                grant(administrator, row.rights(), hidden);
+                ApiMessage answer = send(caller, row, hidden);
+                softly.assertThat(isRefused(answer))
+                        .as("%s with %s: %s", name(row), row.rights(), answer)
+                        .isFalse();
+                revoke(administrator);
+            }
+            softly.assertAll();
+        } finally {
+            var unused = group.shutdownGracefully();
+        }
+    }
+
+    /** Something of each kind that is worth hiding. */
+    private static Names make(TestNode node) throws Exception {
+        Names names = new Names("hidden", Uuid.ZERO_UUID, "hidden-group", "hidden-transaction");
+        try (Admin admin = node.admin();
+                KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", names.transactionalId())) {
+            Uuid id = admin.createTopics(List.of(new NewTopic(names.topic(), 2, (short) 1)))
+                    .topicId(names.topic())
+                    .get();
+            admin.alterConsumerGroupOffsets(
+                            names.group(), Map.of(new TopicPartition(names.topic(), 0), new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(names.topic(), new byte[1])).get();
+            producer.commitTransaction();
+            return new Names(names.topic(), id, names.group(), names.transactionalId());
+        }
+    }
+
+    /** The rows of what the node offers, which must all have some. */
+    private static List<AccessRow> offered(RawConnection connection) throws Exception {
+        ApiVersionsResponseData versions = connection.call(
+                ApiKeys.API_VERSIONS,
+                4,
+                new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1"));
+        Set<Short> offered = new HashSet<>();
+        versions.apiKeys().forEach(api -> offered.add(api.apiKey()));
+        List<AccessRow> rows = AccessRows.all().stream()
+                .filter(row -> offered.contains(row.api()))
+                .toList();
+        rows.forEach(row -> offered.remove(row.api()));
+        offered.removeAll(FREE);
+        assertThat(offered).as("requests without a row in the table").isEmpty();
+        return rows;
+    }
+
+    private static ApiCatalog catalog() {
+        ApiCatalog.Builder catalog = ApiCatalog.builder();
+        AccessRows.all().stream()
+                .map(AccessRow::api)
+                .distinct()
+                .filter(key -> key < ApiCatalog.FIRST_VENDOR_KEY)
+                .forEach(key -> catalog.kafka(ApiKeys.forId(key)));
+        for (Api api : OperatorApis.CATALOG.apis()) {
+            catalog.vendor(
+                    api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
+        }
+        return WatchApi.addTo(PageApis.addTo(catalog)).build();
+    }
+
+    // ---- asking
+
+    private static ApiMessage send(ProtocolClient caller, AccessRow row, Names names) throws Exception {
+        return caller.send(row.api(), (short) row.version(), row.request().apply(names), Duration.ofMinutes(1))
+                .get();
+    }
+
+    private static long metadataVersion(ProtocolClient caller) throws Exception {
+        ApiMessage request = new MetadataWatchRequest(MetadataWatchRequest.FROM_NOTHING, 0, List.of(), List.of());
+        return ((MetadataWatchResponse) caller.send(WatchApi.KEY, WatchApi.VERSION, request, Duration.ofMinutes(1))
+                        .get())
+                .version();
+    }
+
+    private static String name(AccessRow row) {
+        return row.api() < ApiCatalog.FIRST_VENDOR_KEY ? ApiKeys.forId(row.api()).name : "request " + row.api();
+    }
+
+    /** The answer without the names that it only repeats. */
+    private static String text(ApiMessage answer, Names names) {
+        String text = answer.toString();
+        if (answer instanceof MetadataWatchResponse watch) {
+            text = watch.topics() + " " + watch.shards();
+        } else if (answer instanceof OperatorResponse operator) {
+            text = operator.error() + " " + operator.message();
+        } else if (answer instanceof SubmitCommandResponse submit) {
+            text = submit.result().toString();
+        }
+        return text.replace(names.transactionalId(), "ID")
+                .replace(names.group(), "GROUP")
+                .replace(names.topic(), "TOPIC");
+    }
+
+    private static boolean isRefused(ApiMessage answer) {
+        if (answer instanceof OperatorResponse operator) {
+            return REFUSALS.contains(operator.error());
+        }
+        if (answer instanceof PageResponse page) {
+            return REFUSALS.contains(page.error());
+        }
+        if (answer instanceof SubmitCommandResponse submit) {
+            return REFUSALS.contains(submit.result().error());
+        }
+        if (answer instanceof MetadataWatchResponse watch) {
+            return watch.topics().stream().anyMatch(topic -> REFUSALS.contains(topic.error()));
+        }
+        Matcher errors = ERROR.matcher(answer.toString());
+        while (errors.find()) {
+            if (REFUSALS.contains(Errors.forCode(Short.parseShort(errors.group(1))))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- rights
+
+    private static void grant(RawConnection administrator, List<Right> rights, Names names) throws Exception {
+        for (Right right : rights) {
+            grant(administrator, CALLER, right.name(names), List.of(right));
+        }
+    }
+
+    private static void grant(RawConnection administrator, String host, String name, List<Right> rights)
+            throws Exception {
+        List<AclCreation> acls = new ArrayList<>();
+        for (Right right : rights) {
+            acls.add(new AclCreation()
+                    .setResourceType(right.type().code())
+                    .setResourceName(right.type() == ResourceType.CLUSTER ? "kafka-cluster" : name)
+                    .setResourcePatternType(PatternType.LITERAL.code())
+                    .setPrincipal("User:ANONYMOUS")
+                    .setHost(host)
+                    .setOperation(right.operation().code())
+                    .setPermissionType((byte) 3));
+        }
+        CreateAclsResponseData created =
+                administrator.call(ApiKeys.CREATE_ACLS, 3, new CreateAclsRequestData().setCreations(acls));
+        assertThat(created.results()).allMatch(result -> result.errorCode() == 0);
+    }
+
+    private static void revoke(RawConnection administrator) throws Exception {
+        DeleteAclsResponseData deleted = administrator.call(
+                ApiKeys.DELETE_ACLS,
+                3,
+                new DeleteAclsRequestData()
+                        .setFilters(List.of(new DeleteAclsFilter()
+                                .setResourceTypeFilter(ResourceType.ANY.code())
+                                .setPatternTypeFilter(PatternType.ANY.code())
+                                .setResourceNameFilter(null)
+                                .setPrincipalFilter(null)
+                                .setHostFilter(CALLER)
+                                .setOperation(AclOperation.ANY.code())
+                                .setPermissionType((byte) 1))));
+        assertThat(deleted.filterResults()).allMatch(result -> result.errorCode() == 0);
+    }
+}

@@ -1,0 +1,416 @@
+package io.braid.broker.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.operator.DescribeShardsRequest;
+import io.braid.broker.operator.DescribeShardsResponse;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.ShardStatsRequest;
+import io.braid.broker.operator.ShardStatsResponse;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.page.GroupsPageRequest;
+import io.braid.protocol.page.GroupsPageResponse;
+import io.braid.protocol.page.GroupsPageResponse.Group;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.TopicSumsRequest;
+import io.braid.protocol.page.TopicSumsResponse;
+import io.braid.protocol.watch.WatchApi;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real clients that reach one of three nodes only, by its gateway, and use partitions, groups and transactions of all. */
+@Timeout(180)
+class GatewayTest {
+    static final String[] GATEWAYS = {
+        "listeners",
+        "PLAINTEXT://127.0.0.1:{kafka},GATE://127.0.0.1:{gateway}",
+        "listener.name.gate.gateway",
+        "true",
+        "group.initial.rebalance.delay.ms",
+        "0"
+    };
+    private static final int PARTITIONS = 24;
+
+    @TempDir
+    static Path data;
+
+    private static TestCluster<TestNode> cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = TestCluster.inThisJvm(data, 3, GATEWAYS);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        cluster.close();
+    }
+
+    static Properties client(String bootstrap) {
+        Properties client = new Properties();
+        client.put("bootstrap.servers", bootstrap);
+        client.put("key.serializer", StringSerializer.class.getName());
+        client.put("value.serializer", StringSerializer.class.getName());
+        client.put("key.deserializer", StringDeserializer.class.getName());
+        client.put("value.deserializer", StringDeserializer.class.getName());
+        client.put("auto.offset.reset", "earliest");
+        return client;
+    }
+
+    private static Properties behind(int node) {
+        return client(cluster.gateway(node));
+    }
+
+    private static void topic(String name) throws Exception {
+        cluster.createTopic(name, PARTITIONS, Map.of());
+        assertThat(cluster.awaitInSync(name, 3).stream().map(p -> p.leader().id()))
+                .as("leaders")
+                .contains(1, 2, 3);
+    }
+
+    private static void produce(Properties client, String topic, int records) throws Exception {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(client)) {
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            for (int i = 0; i < records; i++) {
+                sent.add(producer.send(new ProducerRecord<>(topic, i % PARTITIONS, "k", "v" + i)));
+            }
+            for (Future<RecordMetadata> one : sent) {
+                one.get();
+            }
+        }
+    }
+
+    private static List<String> values(int records) {
+        return IntStream.range(0, records).mapToObj(i -> "v" + i).toList();
+    }
+
+    @Test
+    void theClusterLooksLikeTheOneNodeThatTheClientReaches() throws Exception {
+        topic("one-node");
+        for (int node = 1; node <= 3; node++) {
+            try (Admin admin = Admin.create(behind(node))) {
+                List<Node> nodes = List.copyOf(admin.describeCluster().nodes().get());
+                assertThat(nodes).hasSize(1);
+                assertThat(nodes.get(0).host() + ":" + nodes.get(0).port()).isEqualTo(cluster.gateway(node));
+                assertThat(nodes.get(0).id()).isEqualTo(1);
+                TopicDescription topic = admin.describeTopics(List.of("one-node"))
+                        .allTopicNames()
+                        .get()
+                        .get("one-node");
+                assertThat(topic.partitions()).hasSize(PARTITIONS).allSatisfy(p -> {
+                    assertThat(p.leader()).isEqualTo(nodes.get(0));
+                    assertThat(p.replicas()).hasSize(3);
+                    assertThat(p.isr()).hasSize(3).contains(p.leader());
+                });
+            }
+        }
+    }
+
+    @Test
+    void recordsOfAllLeadersAreWrittenAndRead() throws Exception {
+        topic("records");
+        produce(behind(1), "records", 1000);
+        Set<String> read = new HashSet<>();
+        Map<Integer, Long> next = new HashMap<>();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(behind(2))) {
+            List<TopicPartition> all = IntStream.range(0, PARTITIONS)
+                    .mapToObj(p -> new TopicPartition("records", p))
+                    .toList();
+            consumer.assign(all);
+            consumer.seekToBeginning(all);
+            while (read.size() < 1000) {
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
+                    assertThat(record.offset()).isEqualTo(next.getOrDefault(record.partition(), 0L));
+                    next.put(record.partition(), record.offset() + 1);
+                    read.add(record.value());
+                }
+            }
+            assertThat(consumer.endOffsets(all).values().stream()
+                            .mapToLong(o -> o)
+                            .sum())
+                    .isEqualTo(1000);
+        }
+        assertThat(read).containsAll(values(1000));
+        try (Admin admin = Admin.create(behind(3))) {
+            Map<TopicPartition, OffsetSpec> latest = IntStream.range(0, PARTITIONS)
+                    .boxed()
+                    .collect(Collectors.toMap(p -> new TopicPartition("records", p), p -> OffsetSpec.latest()));
+            assertThat(admin.listOffsets(latest).all().get().values().stream()
+                            .mapToLong(found -> found.offset())
+                            .sum())
+                    .isEqualTo(1000);
+        }
+    }
+
+    @Test
+    void groupsOfBothProtocolsWorkWhoeverCoordinatesThem() throws Exception {
+        topic("groups");
+        produce(behind(2), "groups", 240);
+        for (String protocol : List.of("classic", "consumer")) {
+            for (int i = 0; i < 6; i++) { // so that all brokers coordinate some
+                Properties client = behind(1 + i % 3);
+                client.put("group.id", protocol + i);
+                client.put("group.protocol", protocol);
+                Set<String> read = new HashSet<>();
+                try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(client)) {
+                    consumer.subscribe(List.of("groups"));
+                    while (read.size() < 240) {
+                        consumer.poll(Duration.ofSeconds(1)).forEach(record -> read.add(record.value()));
+                    }
+                    consumer.commitSync();
+                }
+                try (Admin direct = Admin.create(client(cluster.bootstrap()))) {
+                    long committed = direct
+                            .listConsumerGroupOffsets(protocol + i)
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values()
+                            .stream()
+                            .mapToLong(offset -> offset.offset())
+                            .sum();
+                    assertThat(committed).isEqualTo(240);
+                }
+            }
+        }
+    }
+
+    @Test
+    void transactionsAreCommittedAndAbortedWhoeverCoordinatesThem() throws Exception {
+        topic("transactions");
+        for (int i = 0; i < 6; i++) {
+            Properties client = behind(1 + i % 3);
+            client.put("transactional.id", "id" + i);
+            try (KafkaProducer<String, String> producer = new KafkaProducer<>(client)) {
+                producer.initTransactions();
+                for (boolean commit : new boolean[] {true, false, true}) {
+                    producer.beginTransaction();
+                    for (int p = 0; p < PARTITIONS; p++) {
+                        var unused = producer.send(new ProducerRecord<>("transactions", p, "k", commit ? "yes" : "no"));
+                    }
+                    if (commit) {
+                        producer.commitTransaction();
+                    } else {
+                        producer.abortTransaction();
+                    }
+                }
+            }
+        }
+        Properties client = behind(3);
+        client.put("isolation.level", "read_committed");
+        List<String> read = new ArrayList<>();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(client)) {
+            consumer.assign(IntStream.range(0, PARTITIONS)
+                    .mapToObj(p -> new TopicPartition("transactions", p))
+                    .toList());
+            while (read.size() < 6 * 2 * PARTITIONS) {
+                consumer.poll(Duration.ofSeconds(1)).forEach(record -> read.add(record.value()));
+            }
+        }
+        assertThat(read).containsOnly("yes").hasSize(6 * 2 * PARTITIONS);
+    }
+
+    @Test
+    void operatorsAskOneBrokerAboutAll() throws Exception {
+        topic("operated");
+        produce(behind(1), "operated", 240);
+        try (Admin admin = Admin.create(behind(2))) {
+            List<TopicPartition> all = IntStream.range(0, PARTITIONS)
+                    .mapToObj(p -> new TopicPartition("operated", p))
+                    .toList();
+            assertThat(admin.describeProducers(all).all().get().values())
+                    .hasSize(PARTITIONS)
+                    .allSatisfy(state -> assertThat(state.activeProducers()).hasSize(1));
+            assertThat(admin.describeLogDirs(List.of(1))
+                            .allDescriptions()
+                            .get()
+                            .get(1)
+                            .keySet())
+                    .extracting(directory -> directory.substring(0, 2))
+                    .containsExactlyInAnyOrder("1:", "2:", "3:");
+        }
+        try (Connection gateway = new Connection(cluster.gateway(3), OperatorApis.CATALOG)) {
+            DescribeShardsResponse shards = gateway.ask(new DescribeShardsRequest(""), DescribeShardsResponse.class);
+            assertThat(shards.listener()).as("to reach others by").isEmpty();
+            assertThat(shards.image().brokers()).hasSize(3);
+            for (int broker = 1; broker <= 3; broker++) {
+                ShardStatsResponse stats = gateway.ask(new ShardStatsRequest(broker), ShardStatsResponse.class);
+                assertThat(stats.brokerId()).isEqualTo(broker);
+            }
+        }
+    }
+
+    @Test
+    void pagesHaveWhatAllBrokersHave() throws Exception {
+        topic("paged");
+        produce(behind(1), "paged", 240);
+        Set<String> groups = IntStream.range(0, 9).mapToObj(i -> "paged" + i).collect(Collectors.toSet());
+        try (Admin admin = Admin.create(behind(1))) {
+            for (String group : groups) {
+                admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition("paged", 0), new OffsetAndMetadata(1)))
+                        .all()
+                        .get();
+            }
+        }
+        try (Connection gateway = new Connection(cluster.gateway(2), PageApis.CATALOG)) {
+            TopicSumsResponse sums = gateway.ask(
+                    new TopicSumsRequest("paged", "", true, TopicPlace.START, TopicPlace.START),
+                    TopicSumsResponse.class);
+            assertThat(sums.sums()).singleElement().satisfies(sum -> {
+                assertThat(sum.topics()).isEqualTo(1);
+                assertThat(sum.partitions()).isEqualTo(PARTITIONS);
+                assertThat(sum.records()).isEqualTo(240);
+            });
+            GroupsPageResponse page =
+                    gateway.ask(new GroupsPageRequest("paged", "", List.of(), List.of()), GroupsPageResponse.class);
+            assertThat(page.groups()).extracting(Group::id).containsExactlyInAnyOrderElementsOf(groups);
+        }
+    }
+
+    @Test
+    void allRequestsButWatchesAreOffered() throws Exception {
+        String brokers = cluster.bootstrap();
+        Set<Short> missing = offered(brokers.substring(0, brokers.indexOf(',')));
+        missing.removeAll(offered(cluster.gateway(1)));
+        assertThat(missing).containsExactly(WatchApi.KEY);
+    }
+
+    @Test
+    void listOffsetsRejectsRepeatedPartitionsAndTimestampsOfLaterVersions() throws Exception {
+        topic("list-offsets");
+        produce(behind(1), "list-offsets", PARTITIONS);
+        ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1);
+        // Partitions 0-7 appear twice, and 8-15 request the largest timestamp, which version 6 lacks.
+        for (int count : List.of(PARTITIONS, 8)) {
+            request.topics()
+                    .add(new ListOffsetsTopic()
+                            .setName("list-offsets")
+                            .setPartitions(IntStream.range(0, count)
+                                    .mapToObj(p -> new ListOffsetsPartition()
+                                            .setPartitionIndex(p)
+                                            .setTimestamp(p / 8 == 1 ? -3 : -2))
+                                    .toList()));
+        }
+        List<Errors> expected = List.of(Errors.INVALID_REQUEST, Errors.UNSUPPORTED_VERSION, Errors.NONE);
+        String gateway = cluster.gateway(1);
+
+        try (RawConnection connection =
+                new RawConnection(Integer.parseInt(gateway.substring(gateway.indexOf(':') + 1)))) {
+            ListOffsetsResponseData response = connection.call(ApiKeys.LIST_OFFSETS, 6, request);
+
+            assertThat(response.topics().stream().flatMap(topic -> topic.partitions().stream()))
+                    .hasSize(PARTITIONS)
+                    .allSatisfy(p -> assertThat(Errors.forCode(p.errorCode()))
+                            .as("partition %d", p.partitionIndex())
+                            .isEqualTo(expected.get(p.partitionIndex() / 8)));
+        }
+    }
+
+    private static Set<Short> offered(String address) throws Exception {
+        ApiCatalog versions = ApiCatalog.builder().kafka(ApiKeys.API_VERSIONS).build();
+        try (Connection broker = new Connection(address, versions)) {
+            return broker.ask(new ApiVersionsRequestData(), ApiVersionsResponseData.class).apiKeys().stream()
+                    .map(ApiVersion::apiKey)
+                    .collect(Collectors.toSet());
+        }
+    }
+
+    /** Sends what Kafka's clients do not. */
+    private static final class Connection implements AutoCloseable {
+        private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        private final ProtocolClient client;
+
+        Connection(String address, ApiCatalog catalog) throws Exception {
+            int colon = address.indexOf(':');
+            client = ProtocolClient.connect(
+                            address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)), catalog, group)
+                    .get();
+        }
+
+        /** In version 0. */
+        <T> T ask(ApiMessage request, Class<T> answer) throws Exception {
+            return answer.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(30))
+                    .get());
+        }
+
+        @Override
+        public void close() {
+            client.close();
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void aLargeBatchGoesThroughWhole() throws Exception {
+        topic("large");
+        String large = "x".repeat(900_000);
+        Properties client = behind(1);
+        client.put("buffer.memory", "60000000");
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(client)) {
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            for (int p = 0; p < PARTITIONS; p++) {
+                sent.add(producer.send(new ProducerRecord<>("large", p, "k", p + large)));
+            }
+            for (Future<RecordMetadata> one : sent) {
+                assertThat(one.get().offset()).isZero();
+            }
+        }
+        Set<Integer> read = new HashSet<>();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(behind(2))) {
+            consumer.assign(IntStream.range(0, PARTITIONS)
+                    .mapToObj(p -> new TopicPartition("large", p))
+                    .toList());
+            while (read.size() < PARTITIONS) {
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
+                    assertThat(record.value().getBytes(StandardCharsets.UTF_8))
+                            .isEqualTo((record.partition() + large).getBytes(StandardCharsets.UTF_8));
+                    read.add(record.partition());
+                }
+            }
+        }
+    }
+}

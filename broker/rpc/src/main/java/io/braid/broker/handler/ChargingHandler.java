@@ -1,0 +1,27 @@
+package io.braid.broker.handler;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.admin.ResponseLimits;
+import io.braid.protocol.network.RequestContext;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * A handler whose response can be far larger than both the request and the state that it describes. It charges the response while it builds
+ * it. Its API must be listed in {@link ResponseLimits}.
+ */
+public interface ChargingHandler<Q extends ApiMessage, R extends ApiMessage> extends AnsweringHandler<Q, R> {
+
+    /** As {@link AnsweringHandler#answer(Caller, short, ApiMessage)}. A failed charge must fail the future, or be thrown. */
+    CompletableFuture<R> answer(Caller caller, short version, Q request, ResponseMemory memory);
+
+    @Override
+    default CompletableFuture<R> answer(Caller caller, short version, Q request) {
+        return answer(caller, version, request, ResponseMemory.unlimited());
+    }
+
+    @Override
+    default CompletableFuture<R> answerRequest(RequestContext context, Q request) {
+        return answer(Caller.of(context), context.apiVersion(), request, ResponseMemory.of(context));
+    }
+}

@@ -1,0 +1,70 @@
+package io.braid.broker.peer;
+
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/** Asks a leader of shards to take no more writes for topics that are empty there, or to take them again. */
+public final class EmptyTopicsRequest extends ReplicationMessage {
+    private String clusterId = "";
+    private boolean close;
+    private List<Part> parts = List.of();
+
+    public EmptyTopicsRequest() {
+        super(ReplicationApis.EMPTY_TOPICS);
+    }
+
+    /**
+     * @param clusterId of who asks; brokers of other clusters are refused
+     * @param close false to open again what was closed
+     */
+    public EmptyTopicsRequest(String clusterId, boolean close, List<Part> parts) {
+        this();
+        this.clusterId = clusterId;
+        this.close = close;
+        this.parts = List.copyOf(parts);
+    }
+
+    /**
+     * What a topic has in one shard.
+     *
+     * @param decider who asks
+     */
+    public record Part(Uuid topicId, int shardId, Decider decider) {}
+
+    public String clusterId() {
+        return clusterId;
+    }
+
+    public boolean close() {
+        return close;
+    }
+
+    public List<Part> parts() {
+        return parts;
+    }
+
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeString(clusterId);
+        out.writeBoolean(close);
+        out.writeList(parts, (to, part) -> {
+            to.writeUuid(part.topicId());
+            to.writeVarint(part.shardId());
+            to.writeVarint(part.decider().shardId());
+            to.writeVarint(part.decider().leaderEpoch());
+            to.writeVarlong(part.decider().attempt());
+        });
+    }
+
+    @Override
+    protected void decode(ByteReader in) {
+        clusterId = in.readString();
+        close = in.readBoolean();
+        parts = in.readList(from -> new Part(
+                from.readUuid(),
+                from.readVarint(),
+                new Decider(from.readVarint(), from.readVarint(), from.readVarlong())));
+    }
+}

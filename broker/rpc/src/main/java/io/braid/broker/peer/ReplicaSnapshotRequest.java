@@ -1,0 +1,54 @@
+package io.braid.broker.peer;
+
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+
+/** A follower that is below what the leader's log still has asks for a copy of the shard: pins its files, lists them. */
+public final class ReplicaSnapshotRequest extends ReplicationMessage {
+    private ReplicaFetchRequest.Follower follower =
+            new ReplicaFetchRequest.Follower("", -1, -1, -1, ReplicationLane.CATCHING_UP);
+    private int shardId;
+    private int leaderEpoch;
+
+    public ReplicaSnapshotRequest() {
+        super(ReplicationApis.REPLICA_SNAPSHOT);
+    }
+
+    /** @param leaderEpoch under which the follower follows */
+    public ReplicaSnapshotRequest(ReplicaFetchRequest.Follower follower, int shardId, int leaderEpoch) {
+        this();
+        this.follower = follower;
+        this.shardId = shardId;
+        this.leaderEpoch = leaderEpoch;
+    }
+
+    public ReplicaFetchRequest.Follower follower() {
+        return follower;
+    }
+
+    public int shardId() {
+        return shardId;
+    }
+
+    public int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeString(follower.clusterId());
+        out.writeSigned(follower.leaderId());
+        out.writeSigned(follower.brokerId());
+        out.writeSigned(follower.brokerEpoch());
+        out.writeVarint(shardId);
+        out.writeVarint(leaderEpoch);
+    }
+
+    @Override
+    protected void decode(ByteReader in) {
+        follower = new ReplicaFetchRequest.Follower(
+                in.readString(), in.readSignedInt(), in.readSignedInt(), in.readSigned(), ReplicationLane.CATCHING_UP);
+        shardId = in.readVarint();
+        leaderEpoch = in.readVarint();
+    }
+}

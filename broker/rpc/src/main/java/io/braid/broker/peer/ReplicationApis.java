@@ -1,0 +1,81 @@
+package io.braid.broker.peer;
+
+import io.braid.protocol.ApiCatalog;
+
+/** The API keys between brokers. */
+public final class ReplicationApis {
+    /** The name under which a broker registers its {@code inter.broker.listener}; no client listener can be called so. */
+    public static final String LISTENER = "inter.broker";
+
+    public static final short REPLICA_FETCH = 10_020;
+    public static final short REPLICA_SNAPSHOT = 10_021;
+    public static final short REPLICA_SNAPSHOT_CHUNK = 10_022;
+    public static final short HIGH_WATERMARKS = 10_023;
+    public static final short TRANSACTION_JOIN = 10_024;
+    public static final short TRANSACTION_END = 10_025;
+    public static final short OPEN_PARTITIONS = 10_026;
+    public static final short CLIENT_REQUEST = 10_027;
+    public static final short CLIENT_NOTICE = 10_028;
+    public static final short EMPTY_TOPICS = 10_029;
+    public static final short CLIENT_LINK = 10_030;
+    public static final short STORED_BYTES = 10_031;
+
+    /** What an inter-broker listener speaks. */
+    public static final ApiCatalog CATALOG = catalog();
+
+    private ReplicationApis() {}
+
+    private static ApiCatalog catalog() {
+        short v0 = 0;
+        return ApiCatalog.builder()
+                .vendor(REPLICA_FETCH, v0, v0, ReplicaFetchRequest::new, ReplicaFetchResponse::new, "ReplicaFetch")
+                .vendor(
+                        REPLICA_SNAPSHOT,
+                        v0,
+                        v0,
+                        ReplicaSnapshotRequest::new,
+                        ReplicaSnapshotResponse::new,
+                        "ReplicaSnapshot")
+                .vendor(
+                        REPLICA_SNAPSHOT_CHUNK,
+                        v0,
+                        v0,
+                        ReplicaSnapshotChunkRequest::new,
+                        ReplicaSnapshotChunkResponse::new,
+                        "ReplicaSnapshotChunk")
+                .vendor(
+                        HIGH_WATERMARKS,
+                        v0,
+                        v0,
+                        HighWatermarksRequest::new,
+                        HighWatermarksResponse::new,
+                        "HighWatermarks")
+                .vendor(
+                        TRANSACTION_JOIN,
+                        v0,
+                        v0,
+                        TransactionJoinRequest::new,
+                        TransactionJoinResponse::new,
+                        "TransactionJoin")
+                .vendor(
+                        TRANSACTION_END,
+                        v0,
+                        v0,
+                        TransactionEndRequest::new,
+                        TransactionEndResponse::new,
+                        "TransactionEnd")
+                .vendor(
+                        OPEN_PARTITIONS,
+                        v0,
+                        v0,
+                        OpenPartitionsRequest::new,
+                        OpenPartitionsResponse::new,
+                        "OpenPartitions")
+                .vendorInAnyOrder(CLIENT_REQUEST, v0, v0, ClientRequest::new, ClientResponse::new, "ClientRequest")
+                .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
+                .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
+                .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")
+                .vendor(STORED_BYTES, v0, v0, StoredBytesRequest::new, StoredBytesResponse::new, "StoredBytes")
+                .build();
+    }
+}

@@ -1,0 +1,68 @@
+package io.braid.broker.peer;
+
+import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.message.VendorMessage;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.Readable;
+import org.apache.kafka.common.protocol.Writable;
+
+/** A message with payloads, which are not copied: the length of its fields, the fields, and behind them the payloads. */
+public abstract class ReplicationMessage extends VendorMessage {
+    /** What is behind the fields, while they are read. */
+    private Readable behind;
+
+    ReplicationMessage(short apiKey) {
+        super(apiKey);
+    }
+
+    /** What goes behind the fields, in order; each one's size is a field. */
+    List<FetchedRecords> payloads() {
+        return List.of();
+    }
+
+    /** The next payload, a view of what was received; for {@link #decode}. */
+    final FetchedRecords readPayload(int size) {
+        ByteBuffer bytes = behind.readByteBuffer(size);
+        return bytes.hasRemaining()
+                ? FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.wrappedBuffer(bytes))))
+                : FetchedRecords.EMPTY;
+    }
+
+    @Override
+    public final void addSize(MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
+        size.addBytes(Integer.BYTES);
+        super.addSize(size, cache, version);
+        for (FetchedRecords payload : payloads()) {
+            size.addZeroCopyBytes(payload.sizeInBytes());
+        }
+    }
+
+    @Override
+    public final void write(Writable out, ObjectSerializationCache cache, short version) {
+        out.writeInt(fields(cache).length);
+        super.write(out, cache, version);
+        for (FetchedRecords payload : payloads()) {
+            out.writeRecords(payload);
+        }
+    }
+
+    @Override
+    public final void read(Readable in, short version) {
+        int length = in.readInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new MalformedException("fields of " + length + " bytes in a message of " + in.remaining());
+        }
+        byte[] fields = in.readArray(length);
+        behind = in;
+        readFields(fields);
+        behind = null;
+        if (in.remaining() != 0) {
+            throw new MalformedException(in.remaining() + " bytes too many behind the fields");
+        }
+    }
+}

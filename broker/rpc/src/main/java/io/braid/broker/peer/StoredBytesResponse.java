@@ -1,0 +1,44 @@
+package io.braid.broker.peer;
+
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.Map;
+
+/** What all brokers lead together, by prefix; incomplete as long as one of them has not told. */
+public final class StoredBytesResponse extends ReplicationMessage {
+    /** Not all are known. */
+    public static final StoredBytesResponse INCOMPLETE = new StoredBytesResponse();
+
+    private boolean complete;
+    private Map<String, Long> bytes = Map.of();
+
+    public StoredBytesResponse() {
+        super(ReplicationApis.STORED_BYTES);
+    }
+
+    public StoredBytesResponse(Map<String, Long> bytes) {
+        this();
+        this.complete = true;
+        this.bytes = Map.copyOf(bytes);
+    }
+
+    public boolean complete() {
+        return complete;
+    }
+
+    public Map<String, Long> bytes() {
+        return bytes;
+    }
+
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeBoolean(complete);
+        StoredBytesRequest.write(out, bytes);
+    }
+
+    @Override
+    protected void decode(ByteReader in) {
+        complete = in.readBoolean();
+        bytes = StoredBytesRequest.read(in);
+    }
+}

@@ -1,0 +1,87 @@
+package io.braid.broker.peer;
+
+import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.MalformedException;
+import java.util.List;
+import java.util.Objects;
+
+/** The coordinator tells a broker of a transaction's end, for all participants that it leads. */
+public final class TransactionEndRequest extends ReplicationMessage {
+    private String clusterId = "";
+    private TransactionEnd end = new TransactionEnd(-1, (short) -1, false, -1);
+    private List<Told> told = List.of();
+
+    /**
+     * Whom the end is meant for.
+     *
+     * @param leaderEpoch of the participant's shard, as the coordinator knows it
+     */
+    public record Told(Participant participant, int leaderEpoch) {
+        public Told {
+            Objects.requireNonNull(participant);
+        }
+    }
+
+    public TransactionEndRequest() {
+        super(ReplicationApis.TRANSACTION_END);
+    }
+
+    /** @param clusterId of who tells; brokers of other clusters are refused */
+    public TransactionEndRequest(String clusterId, TransactionEnd end, List<Told> told) {
+        this();
+        this.clusterId = clusterId;
+        this.end = end;
+        this.told = List.copyOf(told);
+    }
+
+    public String clusterId() {
+        return clusterId;
+    }
+
+    public TransactionEnd end() {
+        return end;
+    }
+
+    public List<Told> told() {
+        return told;
+    }
+
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeString(clusterId);
+        out.writeSigned(end.producerId());
+        out.writeSigned(end.producerEpoch());
+        out.writeBoolean(end.commit());
+        out.writeSigned(end.stamp());
+        out.writeList(told, (to, one) -> {
+            writeParticipant(to, one.participant());
+            to.writeSigned(one.leaderEpoch());
+        });
+    }
+
+    @Override
+    protected void decode(ByteReader in) {
+        clusterId = in.readString();
+        end = new TransactionEnd(in.readSigned(), (short) in.readSigned(), in.readBoolean(), in.readSigned());
+        told = in.readList(from -> new Told(readParticipant(from), from.readSignedInt()));
+    }
+
+    static void writeParticipant(ByteWriter out, Participant participant) {
+        out.writeByte(participant.kind().number());
+        out.writeVarint(participant.id());
+    }
+
+    static Participant readParticipant(ByteReader in) {
+        byte number = in.readByte();
+        int id = in.readVarint();
+        for (Participant.Kind kind : Participant.Kind.values()) {
+            if (kind.number() == number && id >= 0) {
+                return new Participant(kind, id);
+            }
+        }
+        throw new MalformedException("participant " + number + " " + id);
+    }
+}

@@ -1,0 +1,52 @@
+package io.braid.broker.peer;
+
+import io.braid.broker.transaction.Join;
+import io.braid.broker.transaction.Participant;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+
+/** A participant's leader asks the coordinator of a transaction to remember it. */
+public final class TransactionJoinRequest extends ReplicationMessage {
+    private String clusterId = "";
+    private Join join = new Join("", -1, (short) -1, Participant.shard(0), false);
+
+    public TransactionJoinRequest() {
+        super(ReplicationApis.TRANSACTION_JOIN);
+    }
+
+    /** @param clusterId of who asks; brokers of other clusters are refused */
+    public TransactionJoinRequest(String clusterId, Join join) {
+        this();
+        this.clusterId = clusterId;
+        this.join = join;
+    }
+
+    public String clusterId() {
+        return clusterId;
+    }
+
+    public Join join() {
+        return join;
+    }
+
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeString(clusterId);
+        out.writeString(join.transactionalId());
+        out.writeSigned(join.producerId());
+        out.writeSigned(join.producerEpoch());
+        TransactionEndRequest.writeParticipant(out, join.participant());
+        out.writeBoolean(join.announced());
+    }
+
+    @Override
+    protected void decode(ByteReader in) {
+        clusterId = in.readString();
+        join = new Join(
+                in.readString(),
+                in.readSigned(),
+                (short) in.readSigned(),
+                TransactionEndRequest.readParticipant(in),
+                in.readBoolean());
+    }
+}

@@ -1,0 +1,61 @@
+package io.braid.broker.acl;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.image.Acls;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Decides by the cluster's ACLs as Kafka's StandardAuthorizer does: what was changed holds from the next image on. */
+final class AclAuthorizer implements Authorizer {
+
+    private final Supplier<Acls> acls;
+    private final Set<String> superUsers;
+    private final boolean allowsWithoutAcl;
+
+    /**
+     * Made once for a node.
+     *
+     * @param superUsers principals who may do everything, as {@code User:alice}
+     * @param allowsWithoutAcl whether everybody may do everything with a resource that no ACL is about
+     */
+    AclAuthorizer(Supplier<Acls> acls, Set<String> superUsers, boolean allowsWithoutAcl) {
+        this.acls = acls;
+        this.superUsers = Set.copyOf(superUsers);
+        this.allowsWithoutAcl = allowsWithoutAcl;
+    }
+
+    @Override
+    public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
+        String principal = caller.principal().toString();
+        return superUsers.contains(principal)
+                || allows(acls.get().decide(principal, address(caller), operation, type, name));
+    }
+
+    @Override
+    public boolean allowsOnPrefix(Caller caller, AclOperation operation, ResourceType type, String prefix) {
+        String principal = caller.principal().toString();
+        return superUsers.contains(principal)
+                || allows(acls.get().decideOnPrefix(principal, address(caller), operation, type, prefix));
+    }
+
+    private boolean allows(Acls.Verdict verdict) {
+        return switch (verdict) {
+            case ALLOWED -> true;
+            case DENIED -> false;
+            case UNDECIDED -> allowsWithoutAcl;
+        };
+    }
+
+    private static byte[] address(Caller caller) {
+        return caller.remoteAddress().getAddress().getAddress();
+    }
+
+    @Override
+    public boolean allowsOnSome(Caller caller, AclOperation operation, ResourceType type) {
+        return Authorizer.super.allowsOnSome(caller, operation, type)
+                || acls.get().allowSome(caller.principal().toString(), address(caller), operation, type);
+    }
+}

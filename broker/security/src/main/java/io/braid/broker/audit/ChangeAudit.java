@@ -1,0 +1,70 @@
+package io.braid.broker.audit;
+
+import io.braid.broker.operator.OperatorApis;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.page.PageApis;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Writes down each request that changes something other than records, with who sent it and what became of it. Thread-safe. */
+public final class ChangeAudit implements RequestHandler {
+    private static final Set<Short> CHANGES = Set.of(
+            ApiKeys.CREATE_TOPICS.id,
+            ApiKeys.DELETE_TOPICS.id,
+            ApiKeys.CREATE_PARTITIONS.id,
+            ApiKeys.DELETE_RECORDS.id,
+            ApiKeys.DELETE_GROUPS.id,
+            ApiKeys.OFFSET_DELETE.id,
+            ApiKeys.CREATE_ACLS.id,
+            ApiKeys.DELETE_ACLS.id,
+            ApiKeys.ALTER_CONFIGS.id,
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS.id,
+            ApiKeys.ALTER_CLIENT_QUOTAS.id,
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS.id,
+            ApiKeys.ALTER_PARTITION_REASSIGNMENTS.id,
+            ApiKeys.ELECT_LEADERS.id,
+            ApiKeys.UPDATE_FEATURES.id,
+            ApiKeys.UNREGISTER_BROKER.id,
+            OperatorApis.SUBMIT_COMMAND,
+            PageApis.DELETE_TOPICS);
+
+    private final RequestHandler next;
+
+    public ChangeAudit(RequestHandler next) {
+        this.next = next;
+    }
+
+    @Override
+    public void handle(RequestContext request) {
+        if (CHANGES.contains(request.apiKey()) && AuditLog.LOG.isInfoEnabled()) {
+            String what = ChangeText.of(request.body()); // the request's buffer is gone once it is answered
+            request.beforeAnswer(answer -> write(request, what, answer));
+        }
+        next.handle(request);
+    }
+
+    private static void write(RequestContext request, String what, ApiMessage answer) {
+        Map<Errors, Integer> results = new EnumMap<>(Errors.class);
+        results.putAll(ChangeText.results(answer));
+        AuditLog.LOG.info(
+                "event=change principal={} address={} client={} request={} what={} results={}",
+                AuditLog.quoted(request.principal().toString()),
+                request.remoteAddress().getAddress().getHostAddress(),
+                AuditLog.quoted(request.clientId()),
+                nameOf(request.apiKey()),
+                AuditLog.quoted(what),
+                results);
+    }
+
+    private static String nameOf(short api) {
+        if (api == PageApis.DELETE_TOPICS) {
+            return PageApis.api(api).name();
+        }
+        return api == OperatorApis.SUBMIT_COMMAND ? "SubmitCommand" : ApiKeys.forId(api).name;
+    }
+}

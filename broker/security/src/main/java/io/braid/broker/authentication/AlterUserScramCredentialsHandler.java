@@ -1,0 +1,178 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import java.security.GeneralSecurityException;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+
+/**
+ * AlterUserScramCredentials: gives users passwords and takes them away. A request may name a user once for each mechanism, as Kafka's brokers
+ * with ZooKeeper allowed, and their documentation shows.
+ */
+final class AlterUserScramCredentialsHandler
+        implements AnsweringHandler<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
+
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+
+    AlterUserScramCredentialsHandler(MetadataSource metadata, Authorizer authorizer) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<AlterUserScramCredentialsResponseData> answer(
+            Caller caller, short version, AlterUserScramCredentialsRequestData request) {
+        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        Map<String, ApiError> results = new LinkedHashMap<>();
+        Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes = new LinkedHashMap<>();
+        ClusterImage image = metadata.image();
+        for (ScramCredentialDeletion deletion : request.deletions()) {
+            take(deletion.name(), results, changes, () -> deleted(image, deletion));
+        }
+        for (ScramCredentialUpsertion upsertion : request.upsertions()) {
+            take(upsertion.name(), results, changes, () -> set(upsertion));
+        }
+        if (changes.isEmpty()) {
+            return CompletableFuture.completedFuture(response(results));
+        }
+        return metadata.submit(ScramUsers.alter(image, changes)).thenApply(result -> {
+            List<CommandResult.Item> items = result.ok() ? result.items() : List.of();
+            int next = 0;
+            for (String user : changes.keySet()) {
+                ApiError error = new ApiError(result.error(), result.message());
+                if (result.ok()) {
+                    CommandResult.Item item = items.get(next++);
+                    error = item.ok() ? ApiError.NONE : new ApiError(item.error(), item.message());
+                }
+                results.put(user, error);
+            }
+            return response(results);
+        });
+    }
+
+    @Override
+    public AlterUserScramCredentialsResponseData failure(
+            short version, AlterUserScramCredentialsRequestData request, Errors error) {
+        Map<String, ApiError> results = new LinkedHashMap<>();
+        Stream.concat(
+                        request.deletions().stream().map(ScramCredentialDeletion::name),
+                        request.upsertions().stream().map(ScramCredentialUpsertion::name))
+                .forEach(user -> results.put(user, new ApiError(error, error.message())));
+        return response(results);
+    }
+
+    /** What is to become of one mechanism of a user. */
+    private interface Change {
+        Map.Entry<ScramMechanism, Optional<ScramCredential>> make() throws RefusedException;
+    }
+
+    private static final class RefusedException extends Exception {
+        private static final long serialVersionUID = 1L;
+        private final transient ApiError error;
+
+        RefusedException(Errors error, String message) {
+            super(message);
+            this.error = new ApiError(error, message);
+        }
+    }
+
+    private static void take(
+            String user,
+            Map<String, ApiError> results,
+            Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes,
+            Change change) {
+        if (results.containsKey(user) && !changes.containsKey(user)) {
+            return; // there was something wrong with it before
+        }
+        try {
+            Map.Entry<ScramMechanism, Optional<ScramCredential>> made = change.make();
+            if (changes.computeIfAbsent(user, name -> new EnumMap<>(ScramMechanism.class))
+                            .putIfAbsent(made.getKey(), made.getValue())
+                    != null) {
+                throw new RefusedException(
+                        Errors.DUPLICATE_RESOURCE, "A user credential cannot be altered twice in the same request");
+            }
+            results.put(user, ApiError.NONE);
+        } catch (RefusedException e) {
+            changes.remove(user);
+            results.put(user, e.error);
+        }
+    }
+
+    private static Map.Entry<ScramMechanism, Optional<ScramCredential>> deleted(
+            ClusterImage image, ScramCredentialDeletion deletion) throws RefusedException {
+        ScramMechanism mechanism = mechanism(deletion.name(), deletion.mechanism());
+        if (ScramUsers.credential(image, deletion.name(), mechanism).isEmpty()) {
+            throw new RefusedException(
+                    Errors.RESOURCE_NOT_FOUND, "Attempt to delete a user credential that does not exist");
+        }
+        return Map.entry(mechanism, Optional.empty());
+    }
+
+    private static Map.Entry<ScramMechanism, Optional<ScramCredential>> set(ScramCredentialUpsertion upsertion)
+            throws RefusedException {
+        ScramMechanism mechanism = mechanism(upsertion.name(), upsertion.mechanism());
+        if (upsertion.iterations() < mechanism.minIterations()) {
+            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
+        }
+        try {
+            SaslLimits.checkUser(upsertion.name());
+            SaslLimits.require("the length of the salt in bytes", upsertion.salt().length, SaslLimits.MAX_SALT_BYTES);
+            SaslLimits.require("the number of iterations", upsertion.iterations(), SaslLimits.MAX_ITERATIONS);
+            ScramFormatter formatter = new ScramFormatter(mechanism);
+            return Map.entry(
+                    mechanism,
+                    Optional.of(new ScramCredential(
+                            upsertion.salt(),
+                            formatter.storedKey(formatter.clientKey(upsertion.saltedPassword())),
+                            formatter.serverKey(upsertion.saltedPassword()),
+                            upsertion.iterations())));
+        } catch (ExplainedFailureException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ScramMechanism mechanism(String user, byte type) throws RefusedException {
+        if (user.isEmpty()) {
+            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+        }
+        return Stream.of(ScramMechanism.values())
+                .filter(mechanism -> mechanism.type() == type)
+                .findFirst()
+                .orElseThrow(() -> new RefusedException(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism"));
+    }
+
+    private static AlterUserScramCredentialsResponseData response(Map<String, ApiError> results) {
+        AlterUserScramCredentialsResponseData response = new AlterUserScramCredentialsResponseData();
+        results.forEach((user, error) -> response.results()
+                .add(new AlterUserScramCredentialsResult()
+                        .setUser(user)
+                        .setErrorCode(error.error().code())
+                        .setErrorMessage(error.isSuccess() ? null : error.messageWithFallback())));
+        return response;
+    }
+}

@@ -1,0 +1,103 @@
+package io.braid.broker.authentication;
+
+import io.braid.image.ClusterImage;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.ScramCredentialCallback;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+
+/**
+ * Answers the servers of PLAIN and SCRAM what they ask about one user. Who does not exist is treated like one whose password is wrong, with
+ * as much work, so that nobody learns names here. Belongs to one login.
+ */
+final class Credentials implements AuthenticateCallbackHandler {
+    private static final String USER_OPTION = "user_";
+
+    private final Supplier<ClusterImage> image;
+    private final ScramMechanism mechanism;
+    private final Map<String, ?> options;
+    private volatile String user = "";
+    private volatile BooleanSupplier unchanged = () -> true;
+
+    /**
+     * @param mechanism of the login; PLAIN uses the one that was set last
+     * @param options those of the JAAS configuration, where {@code user_NAME} is a password for PLAIN
+     */
+    Credentials(Supplier<ClusterImage> image, ScramMechanism mechanism, Map<String, ?> options) {
+        this.image = image;
+        this.mechanism = mechanism;
+        this.options = options;
+    }
+
+    /** Who tries to log in; "" as long as that is not known. */
+    String user() {
+        return user;
+    }
+
+    /** Returns whether the user still has the credentials that this login was checked against. */
+    boolean unchanged() {
+        return unchanged.getAsBoolean();
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs, String saslMechanism, List<AppConfigurationEntry> entries) {}
+
+    @Override
+    public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
+        for (Callback callback : callbacks) {
+            if (callback instanceof NameCallback name) {
+                user = name.getDefaultName();
+                SaslLimits.checkUser(user);
+                unchanged = ScramUsers.unchanged(image, user);
+            } else if (callback instanceof PlainAuthenticateCallback plain) {
+                plain.authenticated(isRight(plain.password()));
+            } else if (callback instanceof ScramCredentialCallback scram) {
+                scram.scramCredential(credential(image.get(), mechanism));
+            } else {
+                throw new UnsupportedCallbackException(callback);
+            }
+        }
+    }
+
+    @Override
+    public void close() {}
+
+    private boolean isRight(char[] password) {
+        byte[] given = new String(password).getBytes(StandardCharsets.UTF_8);
+        if (options.get(USER_OPTION + user) instanceof String expected) {
+            return MessageDigest.isEqual(given, expected.getBytes(StandardCharsets.UTF_8));
+        }
+        ClusterImage current = image.get();
+        ScramMechanism latest = ScramUsers.latest(current, user);
+        return fits(password, latest, credential(current, latest));
+    }
+
+    private ScramCredential credential(ClusterImage current, ScramMechanism wanted) {
+        // Both are computed for every user, so that the response time does not show which one applies.
+        ScramCredential decoy = DecoyCredentials.of(current, user, wanted);
+        return ScramUsers.credential(current, user, wanted).orElse(decoy);
+    }
+
+    private static boolean fits(char[] password, ScramMechanism mechanism, ScramCredential credential) {
+        try {
+            ScramFormatter formatter = new ScramFormatter(mechanism);
+            byte[] salted = formatter.saltedPassword(new String(password), credential.salt(), credential.iterations());
+            return MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e); // every JVM has these algorithms
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.braid.broker.authentication;
+
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Slows down password guessing, per user name and client address. Each failure doubles the delay of the responses, up to
+ * {@link #MAX_DELAY_NS}. Correct passwords wait too, so that a fast response does not reveal them.
+ *
+ * <p>Delays alone do not limit a client that uses many connections or disconnects early. Therefore, while {@link
+ * #MAX_DELAYED_FAILURES} failures are within their delay, further attempts get no result at all. Thread-safe.
+ */
+public final class FailedLogins {
+    /** The most failures of one user at one address whose delay has not ended. */
+    public static final int MAX_DELAYED_FAILURES = 32;
+
+    /** The most pairs of user and address in the table, which evicts the least recently used pair. */
+    public static final int MAX_ENTRIES = 10_000;
+
+    static final long MAX_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
+
+    static final String TOO_MANY = "this user has reached the limit of " + MAX_DELAYED_FAILURES
+            + " concurrent failed logins from this address; try again in 5 s";
+
+    private static final long FORGET_NS = TimeUnit.MINUTES.toNanos(10);
+
+    /** Holds a hash of the name, so that the size of an entry does not depend on the client. */
+    record Source(InetAddress address, int userHash) {
+        static Source of(InetAddress address, String user) {
+            return new Source(address, user.hashCode());
+        }
+    }
+
+    private static final class Failures {
+        /** The times at which the delays of the latest failures end; a ring. */
+        final long[] dueNs = new long[MAX_DELAYED_FAILURES];
+
+        int oldest;
+        long delayNs;
+        long forgetNs;
+
+        Failures() {
+            Arrays.fill(dueNs, Long.MIN_VALUE);
+        }
+
+        boolean full(long nowNs) {
+            return dueNs[oldest] != Long.MIN_VALUE && dueNs[oldest] - nowNs > 0;
+        }
+    }
+
+    private final long firstDelayNs;
+    private final Map<Source, Failures> failures = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Source, Failures> eldest) {
+            return size() > MAX_ENTRIES;
+        }
+    };
+
+    FailedLogins(long firstDelayMs) {
+        this.firstDelayNs = TimeUnit.MILLISECONDS.toNanos(firstDelayMs);
+    }
+
+    /**
+     * Records an attempt.
+     *
+     * @param nowNs when the check of the password started, so that the delay hides how long hashing took
+     * @return the delay of the response, from {@code nowNs}; empty if the client must not learn the result
+     */
+    synchronized OptionalLong delayNs(Source source, boolean correct, long nowNs) {
+        Failures known = find(source, nowNs);
+        if (known == null) {
+            if (correct || firstDelayNs == 0) {
+                return OptionalLong.of(0);
+            }
+            known = new Failures();
+            failures.put(source, known);
+        }
+        if (known.full(nowNs)) {
+            return OptionalLong.empty();
+        }
+        if (correct) {
+            // A success resets the delay only when its own delay has ended, or a parallel attempt would not wait.
+            if (known.forgetNs - nowNs > known.delayNs) {
+                known.forgetNs = nowNs + known.delayNs;
+            }
+        } else {
+            known.delayNs = Math.min(MAX_DELAY_NS, Math.max(firstDelayNs, 2 * known.delayNs));
+            known.dueNs[known.oldest] = nowNs + known.delayNs;
+            known.oldest = (known.oldest + 1) % MAX_DELAYED_FAILURES;
+            known.forgetNs = nowNs + FORGET_NS;
+        }
+        return OptionalLong.of(known.delayNs);
+    }
+
+    /** Returns whether attempts from the source are currently delayed. */
+    synchronized boolean isDelayed(Source source, long nowNs) {
+        return find(source, nowNs) != null;
+    }
+
+    private Failures find(Source source, long nowNs) {
+        Failures known = failures.get(source);
+        if (known != null && nowNs - known.forgetNs >= 0) {
+            failures.remove(source);
+            return null;
+        }
+        return known;
+    }
+}

@@ -1,0 +1,120 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.config.ConfigProblem;
+import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.TextFile;
+import io.braid.controller.Command;
+import io.braid.image.ClusterImage;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+
+/**
+ * Users that a cluster gets while it has none: without them nobody could log in to make the first. They come from a file with a line for each,
+ * written as Kafka's tools write credentials: {@code admin=SCRAM-SHA-256=[password=...]}, or with what a server stores of a password.
+ * Immutable.
+ */
+public final class InitialUsers {
+    private static final Pattern CREDENTIAL = Pattern.compile("\\s*+,?+\\s*+(SCRAM-SHA-\\d+)=\\[([^]]*)]");
+    private static final Pattern OPTIONS = Pattern.compile("(?:iterations=(\\d+),)?password=(.+)");
+    private static final int ITERATIONS = 4096;
+
+    private final Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users;
+
+    private InitialUsers(Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
+        this.users = users;
+    }
+
+    /**
+     * Reads the file.
+     *
+     * @param file "" for none
+     * @throws IOException with one line that says what is wrong
+     */
+    public static InitialUsers read(String file) throws IOException {
+        Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users = new TreeMap<>();
+        if (!file.isEmpty()) {
+            Properties lines = new Properties();
+            try {
+                lines.load(new StringReader(TextFile.read(Path.of(file))));
+            } catch (IOException | IllegalArgumentException e) {
+                throw problem(file, e.getMessage());
+            }
+            for (String user : lines.stringPropertyNames()) {
+                users.put(user, credentials(file, user, lines.getProperty(user).strip()));
+            }
+            if (users.isEmpty()) {
+                throw problem(file, "names no user");
+            }
+        }
+        return new InitialUsers(users);
+    }
+
+    /** The command that makes the users; empty when there are none to make, or the cluster has some. */
+    public Optional<Command> missing(ClusterImage image) {
+        return users.isEmpty() || !ScramUsers.all(image).isEmpty()
+                ? Optional.empty()
+                : Optional.of(ScramUsers.alter(image, users));
+    }
+
+    private static Map<ScramMechanism, Optional<ScramCredential>> credentials(String file, String user, String text)
+            throws IOException {
+        Map<ScramMechanism, Optional<ScramCredential>> credentials = new HashMap<>();
+        Matcher next = CREDENTIAL.matcher(text);
+        int end = 0;
+        while (next.region(end, text.length()).lookingAt()) {
+            ScramMechanism mechanism = ScramMechanism.forMechanismName(next.group(1));
+            if (mechanism == null) {
+                break;
+            }
+            credentials.put(mechanism, Optional.of(credential(file, user, mechanism, next.group(2))));
+            end = next.end();
+        }
+        if (credentials.isEmpty() || end < text.length()) {
+            throw problem(file, "the line of " + user + " must be " + user + "=SCRAM-SHA-256=[password=...]");
+        }
+        return credentials;
+    }
+
+    private static void requireIterations(ScramMechanism mechanism, int iterations) {
+        if (iterations < mechanism.minIterations() || iterations > mechanism.maxIterations()) {
+            throw new IllegalArgumentException("iterations");
+        }
+    }
+
+    private static ScramCredential credential(String file, String user, ScramMechanism mechanism, String options)
+            throws IOException {
+        Matcher password = OPTIONS.matcher(options);
+        try {
+            if (password.matches()) {
+                int iterations = password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1));
+                requireIterations(mechanism, iterations); // before hashing, whose time grows with them
+                return new ScramFormatter(mechanism).generateCredential(password.group(2), iterations);
+            }
+            ScramCredential stored = ScramCredentialUtils.credentialFromString(options);
+            requireIterations(mechanism, stored.iterations());
+            return stored;
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw problem(
+                    file,
+                    "the credential of " + user + " must be [password=...] or [iterations=N,password=...] with N from "
+                            + mechanism.minIterations() + " to " + mechanism.maxIterations());
+        }
+    }
+
+    private static IOException problem(String file, String reason) {
+        return new IOException(new ConfigProblem(SaslKeys.INITIAL_USERS.name(), file, reason).message());
+    }
+}

@@ -1,0 +1,174 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.SaslKeys;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import javax.security.auth.kerberos.KerberosPrincipal;
+import javax.security.auth.login.LoginException;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.internals.SecurityManagerCompatibility;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.authenticator.LoginManager;
+import org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler;
+import org.apache.kafka.common.security.kerberos.KerberosLogin;
+import org.apache.kafka.common.security.kerberos.KerberosName;
+import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
+
+/**
+ * The node as a service of a Kerberos realm: clients show tickets for it, which the JDK checks with the node's key. Thread-safe; close it
+ * with the listener.
+ */
+final class KerberosService implements AutoCloseable {
+    private final LoginManager login;
+    private final KerberosName name;
+    private final Map<String, ?> configs;
+    private final KerberosShortNamer users;
+
+    private KerberosService(LoginManager login, KerberosName name, Map<String, ?> configs, KerberosShortNamer users) {
+        this.login = login;
+        this.name = name;
+        this.configs = configs;
+        this.users = users;
+    }
+
+    /**
+     * Logs the node in. Blocks.
+     *
+     * @param jaas names the service and its keytab
+     * @throws IOException with one line: the settings cannot be used, or nobody there knows the node
+     */
+    static KerberosService of(ListenerConfig config, JaasContext jaas) throws IOException {
+        Map<String, Object> configs = config.forKafka(SaslConfigs.GSSAPI_MECHANISM);
+        List<String> rules = config.get(SaslKeys.KERBEROS_USERS, SaslConfigs.GSSAPI_MECHANISM);
+        KerberosShortNamer users;
+        try {
+            users = KerberosShortNamer.fromUnparsedRules(defaultRealm(), rules);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    config.problem(SaslKeys.KERBEROS_USERS, e.getMessage()).message(), e);
+        }
+        LoginManager login = null;
+        try {
+            login = LoginManager.acquireLoginManager(jaas, SaslConfigs.GSSAPI_MECHANISM, KerberosLogin.class, configs);
+            String principal = login.subject().getPrincipals(KerberosPrincipal.class).stream()
+                    .map(KerberosPrincipal::getName)
+                    .findFirst()
+                    .orElseThrow(() -> new LoginException("the login gives no Kerberos principal"));
+            return new KerberosService(login, KerberosName.parse(principal), configs, users);
+        } catch (LoginException | KafkaException | IllegalArgumentException e) {
+            if (login != null) {
+                login.release();
+            }
+            throw new IOException(
+                    config.problem(SaslKeys.JAAS, "does not log the node in by Kerberos: " + e.getMessage())
+                            .message(),
+                    e);
+        }
+    }
+
+    /** "" where the machine has none. */
+    private static String defaultRealm() {
+        try {
+            return new KerberosPrincipal("any", KerberosPrincipal.KRB_NT_PRINCIPAL).getRealm();
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
+    }
+
+    /** Begins the login of a client. */
+    SaslServer newServer() throws SaslException {
+        SaslServerCallbackHandler answers = new SaslServerCallbackHandler();
+        answers.configure(configs, SaslConfigs.GSSAPI_MECHANISM, List.of());
+        try {
+            SaslServer server = SecurityManagerCompatibility.get()
+                    .callAs(
+                            login.subject(),
+                            () -> Sasl.createSaslServer(
+                                    SaslConfigs.GSSAPI_MECHANISM,
+                                    name.serviceName(),
+                                    name.hostName(),
+                                    configs,
+                                    answers));
+            return new Named(server);
+        } catch (CompletionException e) {
+            throw new SaslException("no server for " + name + ": " + e.getCause(), e.getCause());
+        }
+    }
+
+    @Override
+    public void close() {
+        login.release();
+    }
+
+    /** The same server, to which a client is the user that the rules make of its principal. */
+    private final class Named implements SaslServer {
+        private final SaslServer server;
+
+        Named(SaslServer server) {
+            this.server = server;
+        }
+
+        @Override
+        public String getMechanismName() {
+            return server.getMechanismName();
+        }
+
+        @Override
+        public byte[] evaluateResponse(byte[] response) throws SaslException {
+            byte[] answer = server.evaluateResponse(response);
+            if (server.isComplete()) {
+                user();
+            }
+            return answer;
+        }
+
+        private String user() throws SaslException {
+            try {
+                return users.shortName(KerberosName.parse(server.getAuthorizationID()));
+            } catch (IOException | IllegalArgumentException e) {
+                throw new SaslException("no user for " + server.getAuthorizationID() + ": " + e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public boolean isComplete() {
+            return server.isComplete();
+        }
+
+        @Override
+        public String getAuthorizationID() {
+            try {
+                return user();
+            } catch (SaslException e) {
+                throw new IllegalStateException(e); // it was looked at when the login was complete
+            }
+        }
+
+        @Override
+        public byte[] unwrap(byte[] incoming, int offset, int length) throws SaslException {
+            return server.unwrap(incoming, offset, length);
+        }
+
+        @Override
+        public byte[] wrap(byte[] outgoing, int offset, int length) throws SaslException {
+            return server.wrap(outgoing, offset, length);
+        }
+
+        @Override
+        public Object getNegotiatedProperty(String property) {
+            return server.getNegotiatedProperty(property);
+        }
+
+        @Override
+        public void dispose() throws SaslException {
+            server.dispose();
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.SaslKeys;
+import io.braid.image.ClusterImage;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer;
+import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
+
+/** By which mechanisms clients of one listener log in, and what checks each. Thread-safe. */
+public final class ListenerLogins implements AutoCloseable {
+
+    /** Begins one login. */
+    @FunctionalInterface
+    private interface Mechanism {
+        Attempt begin() throws SaslException;
+    }
+
+    /**
+     * One login that has begun.
+     *
+     * @param user who tries, for the log; "" where it is not known
+     * @param unchanged whether the user still has the credentials that the server checked
+     */
+    record Attempt(SaslServer server, Supplier<String> user, BooleanSupplier unchanged) {
+        Attempt(SaslServer server, Supplier<String> user) {
+            this(server, user, () -> true);
+        }
+    }
+
+    private final ListenerConfig config;
+    private final Supplier<ClusterImage> image;
+    private final Map<String, Mechanism> mechanisms = new HashMap<>();
+    private final Map<String, Object> plainOptions = new HashMap<>();
+    private Optional<KerberosService> kerberos = Optional.empty();
+    private Optional<TokenValidator> tokens = Optional.empty();
+
+    private ListenerLogins(ListenerConfig config, Supplier<ClusterImage> image) throws IOException {
+        this.config = config;
+        this.image = image;
+        try {
+            for (String name : offered()) {
+                if (!mechanisms.containsKey(name)) {
+                    mechanisms.put(name, mechanism(name));
+                }
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * The logins of a listener that has SASL.
+     *
+     * @param image the newest
+     * @throws IOException with one line for a setting that cannot be used
+     */
+    public static ListenerLogins of(ListenerConfig config, Supplier<ClusterImage> image) throws IOException {
+        return new ListenerLogins(config, image);
+    }
+
+    /** The mechanisms as clients are told of them. */
+    List<String> offered() {
+        return config.get(SaslKeys.MECHANISMS);
+    }
+
+    /** Passwords for PLAIN that are in the node's file, as its module has them. */
+    Map<String, Object> plainOptions() {
+        return plainOptions;
+    }
+
+    /** How long a login by the mechanism lasts; 0 for as long as the connection. */
+    long maxSessionMs(String mechanism) {
+        return config.get(SaslKeys.MAX_REAUTH_MS, mechanism);
+    }
+
+    /** The largest message of a mechanism, also during re-authentication. */
+    int maxMessageBytes() {
+        return config.get(SaslKeys.MAX_RECEIVE_SIZE);
+    }
+
+    /** @param mechanism one that is offered */
+    Attempt begin(String mechanism) throws SaslException {
+        return mechanisms.get(mechanism).begin();
+    }
+
+    private Mechanism mechanism(String name) throws IOException {
+        return switch (name) {
+            case PlainSaslServer.PLAIN_MECHANISM -> plain();
+            case "OAUTHBEARER" -> oauthBearer();
+            case SaslConfigs.GSSAPI_MECHANISM -> kerberos();
+            default -> scram(ScramMechanism.forMechanismName(name));
+        };
+    }
+
+    private Mechanism plain() throws IOException {
+        Map<String, Object> options = plainOptions;
+        jaas(PlainSaslServer.PLAIN_MECHANISM).forEach(entry -> options.putAll(entry.getOptions()));
+        return () -> {
+            Credentials credentials = new Credentials(image, ScramMechanism.SCRAM_SHA_256, options);
+            return new Attempt(new PlainSaslServer(credentials), credentials::user, credentials::unchanged);
+        };
+    }
+
+    private Mechanism scram(ScramMechanism mechanism) {
+        return () -> {
+            Credentials credentials = new Credentials(image, mechanism, Map.of());
+            try {
+                return new Attempt(
+                        new ScramSaslServer(mechanism, Map.of(), credentials),
+                        credentials::user,
+                        credentials::unchanged);
+            } catch (java.security.NoSuchAlgorithmException e) {
+                throw new SaslException(e.getMessage(), e);
+            }
+        };
+    }
+
+    private Mechanism kerberos() throws IOException {
+        JaasContext jaas = context(SaslConfigs.GSSAPI_MECHANISM)
+                .orElseThrow(() -> new IOException(config.problem(
+                                SaslKeys.JAAS,
+                                "is not set for gssapi, and without a key of its own the node can check no ticket")
+                        .message()));
+        KerberosService service = KerberosService.of(config, jaas);
+        kerberos = Optional.of(service);
+        return () -> {
+            SaslServer server = service.newServer();
+            return new Attempt(server, () -> server.isComplete() ? server.getAuthorizationID() : "");
+        };
+    }
+
+    @Override
+    public void close() {
+        kerberos.ifPresent(KerberosService::close);
+        tokens.ifPresent(TokenValidator::close);
+    }
+
+    /** Tokens are always checked against keys: Kafka's default, which takes unsigned ones, would let in whoever writes one. */
+    private Mechanism oauthBearer() throws IOException {
+        Map<String, Object> options = new HashMap<>();
+        jaas("OAUTHBEARER").forEach(entry -> options.putAll(entry.getOptions()));
+        TokenValidator validator = new TokenValidator(config, options);
+        tokens = Optional.of(validator);
+        return () -> {
+            TokenCheck check = new TokenCheck(validator);
+            return new Attempt(new OAuthBearerSaslServer(check), check::user);
+        };
+    }
+
+    private List<AppConfigurationEntry> jaas(String mechanism) throws IOException {
+        return context(mechanism).map(JaasContext::configurationEntries).orElse(List.of());
+    }
+
+    /** What is configured for a mechanism; empty if that is nothing. */
+    private Optional<JaasContext> context(String mechanism) throws IOException {
+        Map<String, Object> settings = config.forKafka(mechanism);
+        Object jaas = settings.get(SaslConfigs.SASL_JAAS_CONFIG);
+        if (jaas == null) {
+            return Optional.empty();
+        }
+        settings.put(mechanism.toLowerCase(Locale.ROOT) + "." + SaslConfigs.SASL_JAAS_CONFIG, jaas);
+        try {
+            return Optional.of(JaasContext.loadServerContext(
+                    new ListenerName(config.listener().name()), mechanism, settings));
+        } catch (KafkaException | IllegalArgumentException e) {
+            throw new IOException(
+                    config.problem(SaslKeys.JAAS, "cannot be used: " + innermost(e))
+                            .message(),
+                    e);
+        }
+    }
+
+    static String innermost(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause.getMessage();
+    }
+}

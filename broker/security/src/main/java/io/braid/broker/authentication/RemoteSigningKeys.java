@@ -1,0 +1,130 @@
+package io.braid.broker.authentication;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.URL;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocketFactory;
+import org.jose4j.http.Get;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.lang.JoseException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches signing keys from a JWKS server on a dedicated thread: periodically, and when no key verifies a token. Keeps the
+ * last keys while the server is unreachable. Thread-safe.
+ */
+public final class RemoteSigningKeys implements SigningKeys {
+    /** The shortest time from one fetch to the next that a token can cause. */
+    public static final int MIN_REFRESH_INTERVAL_MS = 1000;
+
+    /** The longest time that a login waits for keys; also the connect and read timeout. */
+    private static final int TIMEOUT_MS = 10_000;
+
+    private static final int MAX_RESPONSE_CHARS = 512 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteSigningKeys.class);
+
+    /** The time between successful fetches, and the first and the longest backoff after a failure. */
+    record Schedule(long refreshMs, long backoffMs, long maxBackoffMs) {}
+
+    private final URL url;
+    private final Schedule schedule;
+    private final Get get = new Get();
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, new DefaultThreadFactory("braid-signing-keys", true), new ThreadPoolExecutor.DiscardPolicy());
+    private volatile List<JsonWebKey> keys = List.of();
+    private long backoffMs; // owned by the thread
+
+    // Guarded by this.
+    private Future<?> nextFetch;
+    private CompletableFuture<Void> requested; // null while no login waits for the next fetch
+    private long lastFetchNs = System.nanoTime();
+
+    /** Starts the first fetch without waiting for it. */
+    RemoteSigningKeys(URL url, Optional<SSLSocketFactory> tls, Schedule schedule) {
+        this.url = url;
+        this.schedule = schedule;
+        tls.ifPresent(get::setSslSocketFactory);
+        get.setConnectTimeout(TIMEOUT_MS);
+        get.setReadTimeout(TIMEOUT_MS);
+        get.setRetries(0);
+        get.setResponseBodySizeLimit(MAX_RESPONSE_CHARS);
+        thread.setRemoveOnCancelPolicy(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        fetchAfter(0);
+    }
+
+    @Override
+    public List<JsonWebKey> current() {
+        return keys;
+    }
+
+    /** Waits for a fetch that starts after this call, because a fetch in flight may return the keys before a rotation. */
+    @Override
+    public synchronized Optional<CompletableFuture<Void>> refresh() {
+        if (requested == null) {
+            requested = new CompletableFuture<Void>().completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            fetchAfter(MIN_REFRESH_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastFetchNs));
+        }
+        return Optional.of(requested);
+    }
+
+    private synchronized void fetchAfter(long delayMs) {
+        if (nextFetch != null) {
+            nextFetch.cancel(false);
+        }
+        nextFetch = thread.schedule(this::fetch, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void fetch() {
+        CompletableFuture<Void> waiting;
+        synchronized (this) {
+            waiting = requested;
+            requested = null;
+            lastFetchNs = System.nanoTime();
+        }
+        long delayMs = load();
+        synchronized (this) {
+            if (requested == null) {
+                fetchAfter(delayMs);
+            }
+        }
+        if (waiting != null) {
+            waiting.complete(null);
+        }
+    }
+
+    /** Returns the time until the next fetch. */
+    private long load() {
+        try {
+            keys = List.copyOf(new JsonWebKeySet(get.get(url.toString()).getBody()).getJsonWebKeys());
+            if (backoffMs > 0) {
+                LOG.info("event=signing_keys_available source={} keys={}", url.getHost(), keys.size());
+            }
+            backoffMs = 0;
+            return schedule.refreshMs();
+        } catch (IOException | JoseException | RuntimeException | StackOverflowError e) {
+            if (backoffMs == 0) {
+                LOG.warn(
+                        "event=signing_keys_unavailable source={} reason=\"{}\"",
+                        url.getHost(),
+                        SaslHandlers.shown(e.toString()));
+            }
+            backoffMs = Math.min(schedule.maxBackoffMs(), Math.max(schedule.backoffMs(), 2 * backoffMs));
+            return backoffMs;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,272 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.config.Listener;
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.SaslKeys;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.RequestContext;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.security.sasl.SaslException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * SaslHandshake, by which a client chooses a mechanism, and SaslAuthenticate, which carries the mechanism's messages; first for a login, and
+ * again before the session ends (KIP-368). Thread-safe.
+ */
+public final class SaslHandlers implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SaslHandlers.class);
+
+    /** From here on a mechanism's messages come in requests, and not between them. */
+    private static final int FIRST_HANDSHAKE_WITH_REQUESTS = 1;
+
+    private final Map<String, ListenerLogins> listeners;
+    private final FailedLogins failures;
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final ThreadPoolExecutor checkers;
+    private final LoginQueue queue;
+    private final Passwords passwords;
+
+    /** @param listeners by name, those that have SASL */
+    private SaslHandlers(
+            Map<String, ListenerLogins> listeners,
+            long failureDelayMs,
+            MetadataSource metadata,
+            Authorizer authorizer) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.listeners = Map.copyOf(listeners);
+        this.failures = new FailedLogins(failureDelayMs);
+        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        checkers = new ThreadPoolExecutor(
+                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), runnable -> {
+                    Thread thread = new Thread(runnable, "braid-login");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        checkers.allowCoreThreadTimeOut(true);
+        Map<String, Object> options = new HashMap<>();
+        listeners.values().forEach(logins -> options.putAll(logins.plainOptions()));
+        queue = new LoginQueue(checkers);
+        passwords = new Passwords(metadata::image, options, failures, queue);
+    }
+
+    /**
+     * The logins of all listeners that have them.
+     *
+     * @throws IOException with one line for a setting that cannot be used
+     */
+    public static SaslHandlers of(NodeConfig config, MetadataSource metadata, Authorizer authorizer)
+            throws IOException {
+        Map<String, ListenerLogins> listeners = new HashMap<>();
+        for (Listener listener : config.listeners().clients()) {
+            ListenerConfig settings = ListenerConfig.of(config.values(), listener);
+            if (settings.hasSasl()) {
+                listeners.put(listener.name(), ListenerLogins.of(settings, metadata::image));
+            }
+        }
+        return new SaslHandlers(listeners, config.values().get(SaslKeys.FAILURE_DELAY_MS), metadata, authorizer);
+    }
+
+    /** For those who log in without a connection of Kafka's protocol. */
+    public Passwords passwords() {
+        return passwords;
+    }
+
+    public void addTo(HandlerTable.Builder builder) {
+        builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake); // librdkafka logs in only where all versions are listed
+        builder.kafka(ApiKeys.SASL_AUTHENTICATE, this::authenticate);
+        builder.kafka(
+                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(metadata, authorizer));
+        builder.kafka(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(metadata, authorizer));
+    }
+
+    @Override
+    public void close() {
+        checkers.shutdown();
+        listeners.values().forEach(ListenerLogins::close);
+    }
+
+    private void handshake(RequestContext request) {
+        SaslHandshakeResponseData response = new SaslHandshakeResponseData();
+        ListenerLogins logins = listeners.get(request.listener());
+        if (logins == null) {
+            request.reply(response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
+            return;
+        }
+        response.setMechanisms(logins.offered());
+        String mechanism = ((SaslHandshakeRequestData) request.body()).mechanism();
+        if (!logins.offered().contains(mechanism)) {
+            LOG.warn(
+                    "event=login_refused listener={} from={} reason=\"the client wants another mechanism than {}\"",
+                    request.listener(),
+                    request.remoteAddress().getAddress().getHostAddress(),
+                    logins.offered());
+            request.connection().closeWhenAnswered();
+            request.reply(response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()));
+            return;
+        }
+        try {
+            ConnectionState connection = request.connection();
+            Optional<Login> before = connection.get(Login.class).filter(login -> connection.loggedIn());
+            if (before.isPresent() && request.apiVersion() < FIRST_HANDSHAKE_WITH_REQUESTS) {
+                request.close("the client would log in again without requests");
+                return;
+            }
+            connection.put(new Login(mechanism, logins.begin(mechanism), before.map(Login::mechanism)));
+            if (request.apiVersion() < FIRST_HANDSHAKE_WITH_REQUESTS) {
+                connection.awaitBareLogin();
+            }
+            request.reply(response);
+        } catch (SaslException e) {
+            LOG.error("event=login_not_begun {} mechanism={}", request.connection(), mechanism, e);
+            request.close("no login by " + mechanism + ": " + e.getMessage());
+        }
+    }
+
+    private void authenticate(RequestContext request) {
+        Optional<Login> login = request.connection().get(Login.class);
+        if (login.isEmpty()) {
+            request.connection().closeWhenAnswered();
+            request.reply(new SaslAuthenticateResponseData()
+                    .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
+                    .setErrorMessage("SaslHandshake comes first"));
+            return;
+        }
+        byte[] token = ((SaslAuthenticateRequestData) request.body()).authBytes();
+        int maxBytes = listeners.get(request.listener()).maxMessageBytes();
+        if (token.length > maxBytes) { // an authenticated connection accepts much larger requests
+            String problem = "the SASL message has " + token.length + " bytes, which exceeds "
+                    + SaslKeys.MAX_RECEIVE_SIZE.name() + "=" + maxBytes;
+            refuse(request, login.get(), new ExplainedFailureException(problem), System.nanoTime());
+            return;
+        }
+        checkAfter(CompletableFuture.completedFuture(null), request, login.get(), token);
+    }
+
+    private void checkAfter(CompletableFuture<?> condition, RequestContext request, Login login, byte[] token) {
+        try {
+            queue.submitAfter(
+                    condition, request.remoteAddress().getAddress(), token.length, () -> check(request, login, token));
+        } catch (RejectedExecutionException e) {
+            request.close(e.getMessage());
+        }
+    }
+
+    private void check(RequestContext request, Login login, byte[] token) {
+        ConnectionState connection = request.connection();
+        if (connection.closed()) {
+            request.close("the client has disconnected");
+            return;
+        }
+        long startNs = System.nanoTime();
+        try {
+            byte[] answer = login.evaluate(token);
+            SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(answer);
+            if (!login.isComplete()) {
+                request.reply(response);
+                return;
+            }
+            Principal principal = login.principal(connection);
+            afterDelay(request, login, true, startNs, () -> accept(request, login, principal, response));
+        } catch (KeysPendingException e) {
+            checkAfter(e.refreshed(), request, login, token);
+        } catch (SaslException | AuthenticationException e) {
+            refuse(request, login, e, startNs);
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.error("event=login_failed {} mechanism={}", connection, login.mechanism(), e);
+            request.close("a login failed by a fault of the broker");
+        }
+    }
+
+    private void accept(
+            RequestContext request, Login login, Principal principal, SaslAuthenticateResponseData response) {
+        if (!login.credentialsUnchanged()) { // the password may be the same, so let the client try again
+            request.close("the credentials of the user changed during authentication");
+            return;
+        }
+        long sessionMs = login.sessionMs(listeners.get(request.listener()).maxSessionMs(login.mechanism()));
+        request.connection()
+                .logIn(principal, sessionMs < 0 ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(sessionMs));
+        request.reply(response.setSessionLifetimeMs(Math.max(0, sessionMs)));
+    }
+
+    /** What is wrong stands in the log; the client learns as little as whoever guesses. */
+    private void refuse(RequestContext request, Login login, Exception cause, long startNs) {
+        LOG.warn(
+                "event=login_failed listener={} from={} mechanism={} user=\"{}\" reason=\"{}\"",
+                request.listener(),
+                request.remoteAddress().getAddress().getHostAddress(),
+                login.mechanism(),
+                shown(login.user()),
+                shown(String.valueOf(cause.getMessage())));
+        afterDelay(request, login, false, startNs, () -> {
+            request.connection().closeWhenAnswered();
+            request.reply(new SaslAuthenticateResponseData()
+                    .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
+                    .setErrorMessage(told(login, cause)));
+        });
+    }
+
+    private static String told(Login login, Exception cause) {
+        // The server of PLAIN wraps the exceptions of its callback.
+        if (cause.getCause() instanceof ExplainedFailureException wrapped) {
+            return told(login, wrapped);
+        }
+        if (cause instanceof ExplainedFailureException) {
+            return "Authentication failed: " + cause.getMessage();
+        }
+        // That is found out before the password is looked at, so it helps nobody to guess.
+        return String.valueOf(cause.getMessage()).contains("client nonce")
+                ? "This client makes a mistake in SCRAM, as librdkafka before 2.6.1 does: take a newer one, or PLAIN over TLS"
+                : "Authentication failed due to invalid credentials with SASL mechanism " + login.mechanism();
+    }
+
+    /** Closes the connection instead if the user has too many failures: clients retry after that, but not after an error. */
+    private void afterDelay(RequestContext request, Login login, boolean correct, long startNs, Runnable action) {
+        FailedLogins.Source source =
+                FailedLogins.Source.of(request.remoteAddress().getAddress(), login.user());
+        OptionalLong delay = failures.delayNs(source, correct, startNs);
+        if (delay.isEmpty()) {
+            request.close(FailedLogins.TOO_MANY);
+            return;
+        }
+        long delayNs = startNs + delay.getAsLong() - System.nanoTime();
+        if (delayNs <= 0) {
+            action.run();
+            return;
+        }
+        try {
+            var unused = request.connection().eventLoop().schedule(action, delayNs, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            request.close("the node stops");
+        }
+    }
+
+    static String shown(String text) {
+        String line = text.replaceAll("[\\p{Cntrl}\"]", "?");
+        return line.length() <= 200 ? line : line.substring(0, 200) + "...";
+    }
+}

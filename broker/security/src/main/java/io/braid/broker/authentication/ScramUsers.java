@@ -1,0 +1,127 @@
+package io.braid.broker.authentication;
+
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.controller.ConfigChange.Operation;
+import io.braid.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+
+/**
+ * The users of a cluster who log in by name and password. The metadata holds them as configs of a resource of their own: the name is the
+ * user's, a key is a mechanism, its value is what SCRAM lets a server know of a password. Stateless.
+ */
+public final class ScramUsers {
+    /** Kafka has no resource of this type, so no request for configs can name one. */
+    static final byte RESOURCE = 127;
+
+    /**
+     * Names the mechanism whose password was set last, if that is not SCRAM-SHA-256. It is a separate resource because
+     * older brokers would list a user that has only this key.
+     */
+    static final byte LATEST_RESOURCE = 126;
+
+    private static final String LATEST = "mechanism";
+
+    private ScramUsers() {}
+
+    /** What is known of a user's password; empty for who has none for this mechanism. */
+    static Optional<ScramCredential> credential(ClusterImage image, String user, ScramMechanism mechanism) {
+        return Optional.ofNullable(image.config(RESOURCE, user).get(mechanism.mechanismName()))
+                .map(ScramCredentialUtils::credentialFromString);
+    }
+
+    /** Returns a condition that holds until the user's credentials change or are deleted. */
+    static BooleanSupplier unchanged(Supplier<ClusterImage> image, String user) {
+        Map<String, String> stored = image.get().config(RESOURCE, user);
+        Map<String, String> latest = image.get().config(LATEST_RESOURCE, user);
+        return () -> stored.equals(image.get().config(RESOURCE, user))
+                && latest.equals(image.get().config(LATEST_RESOURCE, user));
+    }
+
+    /** Returns the mechanism whose credential checks PLAIN and HTTP passwords: the one that was set last. */
+    static ScramMechanism latest(ClusterImage image, String user) {
+        Map<String, String> stored = image.config(RESOURCE, user);
+        String latest = image.config(LATEST_RESOURCE, user).get(LATEST);
+        if (latest != null && stored.containsKey(latest)) {
+            return ScramMechanism.forMechanismName(latest);
+        }
+        return Stream.of(ScramMechanism.values())
+                .filter(mechanism -> stored.containsKey(mechanism.mechanismName()))
+                .findFirst()
+                .orElse(ScramMechanism.SCRAM_SHA_256);
+    }
+
+    /** All users with the iterations of each of their mechanisms. */
+    static SortedMap<String, Map<ScramMechanism, Integer>> all(ClusterImage image) {
+        SortedMap<String, Map<ScramMechanism, Integer>> users = new TreeMap<>();
+        image.forEachConfig(config -> {
+            if (config.type() == RESOURCE) {
+                users.put(config.name(), mechanisms(image, config.name()));
+            }
+        });
+        return users;
+    }
+
+    /** The iterations of each mechanism of a user; none for an unknown one. */
+    static Map<ScramMechanism, Integer> mechanisms(ClusterImage image, String user) {
+        Map<ScramMechanism, Integer> mechanisms = new TreeMap<>();
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            credential(image, user, mechanism).ifPresent(known -> mechanisms.put(mechanism, known.iterations()));
+        }
+        return mechanisms;
+    }
+
+    /** Sets some mechanisms of users and deletes others, which are empty. The first items of the result are the users. */
+    static Command alter(ClusterImage image, Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
+        List<ConfigChange> changes = new ArrayList<>();
+        List<Map.Entry<ScramMechanism, ScramCredential>> added = new ArrayList<>();
+        users.forEach((user, credentials) -> {
+            changes.add(new ConfigChange(RESOURCE, user, false, operations(credentials)));
+            credentials.forEach(
+                    (mechanism, credential) -> credential.ifPresent(set -> added.add(Map.entry(mechanism, set))));
+        });
+        users.forEach((user, credentials) -> latestAfter(credentials)
+                .ifPresent(
+                        operation -> changes.add(new ConfigChange(LATEST_RESOURCE, user, false, List.of(operation)))));
+        DecoyCredentials.imitate(image, added).ifPresent(changes::add);
+        return new Command.AlterConfigs(changes, false);
+    }
+
+    private static Optional<Operation> latestAfter(Map<ScramMechanism, Optional<ScramCredential>> changes) {
+        Predicate<ScramMechanism> sets =
+                mechanism -> changes.getOrDefault(mechanism, Optional.empty()).isPresent();
+        if (sets.test(ScramMechanism.SCRAM_SHA_256)) {
+            return Optional.of(Operation.delete(LATEST));
+        }
+        if (sets.test(ScramMechanism.SCRAM_SHA_512)) {
+            return Optional.of(Operation.set(LATEST, ScramMechanism.SCRAM_SHA_512.mechanismName()));
+        }
+        return changes.containsKey(ScramMechanism.SCRAM_SHA_512)
+                ? Optional.of(Operation.delete(LATEST))
+                : Optional.empty();
+    }
+
+    private static List<Operation> operations(Map<ScramMechanism, Optional<ScramCredential>> credentials) {
+        return credentials.entrySet().stream()
+                .map(one -> new Operation(
+                        one.getValue().isPresent() ? ConfigChange.Kind.SET : ConfigChange.Kind.DELETE,
+                        one.getKey().mechanismName(),
+                        one.getValue()
+                                .map(ScramCredentialUtils::credentialToString)
+                                .orElse(""),
+                        ""))
+                .toList();
+    }
+}

@@ -1,0 +1,116 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.config.SaslKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerExtensionsValidatorCallback;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.consumer.ErrorCodeValidator;
+import org.jose4j.jwt.consumer.ErrorCodes;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.lang.UnresolvableKeyException;
+
+/**
+ * Answers the server of OAUTHBEARER whether a token is good. Kafka's own class says no more than that it is not, and not whose it is.
+ * Belongs to one login.
+ */
+final class TokenCheck implements AuthenticateCallbackHandler {
+    private static final JwtConsumer READER = new JwtConsumerBuilder()
+            .setSkipAllValidators()
+            .setDisableRequireSignature()
+            .setSkipSignatureVerification()
+            .build();
+
+    private final TokenValidator validator;
+    private volatile String user = "";
+    private boolean refreshed;
+
+    TokenCheck(TokenValidator validator) {
+        this.validator = validator;
+    }
+
+    /** Who the token says that the client is, be it true or not; "" as long as that is not known. */
+    String user() {
+        return user;
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs, String saslMechanism, List<AppConfigurationEntry> entries) {}
+
+    @Override
+    public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
+        for (Callback callback : callbacks) {
+            if (callback instanceof OAuthBearerValidatorCallback token) {
+                check(token);
+            } else if (callback instanceof OAuthBearerExtensionsValidatorCallback extensions) {
+                extensions.inputExtensions().map().keySet().forEach(extensions::valid);
+            } else {
+                throw new UnsupportedCallbackException(callback);
+            }
+        }
+    }
+
+    @Override
+    public void close() {}
+
+    private void check(OAuthBearerValidatorCallback callback) {
+        String token = callback.tokenValue();
+        SaslLimits.checkToken(token);
+        user = named(token);
+        try {
+            callback.token(validator.validate(token));
+        } catch (InvalidJwtException e) {
+            if (e.getCause() instanceof UnresolvableKeyException || e.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)) {
+                onUnknownKey();
+            }
+            // The library quotes the token, with which somebody may still log in elsewhere.
+            throw new SaslAuthenticationException(reason(e).replace(token, "..."));
+        } catch (MalformedClaimException e) {
+            throw new SaslAuthenticationException(e.getMessage());
+        }
+    }
+
+    /** The issuer may have rotated its keys, with or without a new key id, so each login may wait for one refresh. */
+    private void onUnknownKey() {
+        if (!refreshed) {
+            refreshed = true;
+            Optional<CompletableFuture<Void>> refresh = validator.refreshKeys();
+            if (refresh.isPresent()) {
+                throw new KeysPendingException(refresh.get());
+            }
+        }
+        if (!validator.hasKeys()) {
+            throw new ExplainedFailureException(
+                    "the broker has no signing keys from " + SaslKeys.JWKS_URL.name() + "; try again later");
+        }
+    }
+
+    private String named(String token) {
+        try {
+            return READER.processToClaims(token).getClaimValue(validator.userClaim()) instanceof String name
+                    ? name
+                    : "";
+        } catch (InvalidJwtException e) {
+            return ""; // the check says what is wrong with it
+        }
+    }
+
+    private static String reason(InvalidJwtException invalid) {
+        return invalid.getErrorDetails().isEmpty()
+                ? invalid.getMessage()
+                : invalid.getErrorDetails().stream()
+                        .map(ErrorCodeValidator.Error::getErrorMessage)
+                        .collect(Collectors.joining("; "));
+    }
+}

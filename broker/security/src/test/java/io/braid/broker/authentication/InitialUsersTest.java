@@ -1,0 +1,81 @@
+package io.braid.broker.authentication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.braid.controller.Command;
+import io.braid.image.ClusterImage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InitialUsersTest {
+    @TempDir
+    Path directory;
+
+    private InitialUsers read(String text) throws IOException {
+        return InitialUsers.read(
+                Files.writeString(directory.resolve("users"), text).toString());
+    }
+
+    @Test
+    void passwordsAndWhatIsStoredOfThemAreTaken() throws Exception {
+        String stored = ScramCredentialUtils.credentialToString(
+                new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential("secret", 8192));
+
+        Command made = read("alice=SCRAM-SHA-512=[" + stored
+                        + "]\nbob=SCRAM-SHA-256=[iterations=5000,password=a=b,c]\n")
+                .missing(ClusterImage.EMPTY)
+                .orElseThrow();
+
+        assertThat(((Command.AlterConfigs) made).changes())
+                .filteredOn(change -> change.resourceType() == ScramUsers.RESOURCE)
+                .satisfiesExactly(
+                        alice -> {
+                            assertThat(alice.resourceName()).isEqualTo("alice");
+                            assertThat(alice.operations().get(0).key()).isEqualTo("SCRAM-SHA-512");
+                            assertThat(alice.operations().get(0).value()).isEqualTo(stored);
+                        },
+                        bob -> assertThat(bob.operations().get(0).value()).endsWith("iterations=5000"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "''                                             | names no user",
+                "alice                                          | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
+                "alice=secret                                   | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
+                "alice=SCRAM-SHA-1=[password=x]                 | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
+                "alice=SCRAM-SHA-256=[password=x] and           | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
+                "alice=SCRAM-SHA-256=[secret]                   | the credential of alice must be [password=...]",
+                "alice=SCRAM-SHA-256=[iterations=2147483647,password=x] | the credential of alice must be [password=...]",
+                "alice=SCRAM-SHA-256=[iterations=7,password=x]  | the credential of alice must be [password=...]",
+            })
+    void aFileThatCannotBeUsedIsNamedWithTheLine(String text, String problem) {
+        assertThatThrownBy(() -> read(text))
+                .isInstanceOf(IOException.class)
+                .hasMessageStartingWith("sasl.initial.users.file=" + directory.resolve("users") + ": " + problem);
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // backtracking would take days
+    void aLongRunOfSpacesIsRejected() {
+        assertThatThrownBy(() -> read("alice=," + " ".repeat(200_000) + "x"))
+                .hasMessageContaining("the line of alice must be");
+    }
+
+    @Test
+    void aFileThatIsNotThereIsNamed() {
+        assertThatThrownBy(() -> InitialUsers.read("/no/such/file"))
+                .hasMessage("sasl.initial.users.file=/no/such/file: cannot read /no/such/file: no such file");
+    }
+}

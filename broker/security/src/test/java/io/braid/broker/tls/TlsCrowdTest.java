@@ -1,0 +1,112 @@
+package io.braid.broker.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.peer.HighWatermarksRequest;
+import io.braid.broker.peer.HighWatermarksResponse;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.network.ListenerSecurity;
+import io.braid.protocol.network.NetworkListener;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.network.ProtocolServer;
+import io.braid.protocol.network.ServerConfig;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Very many clients that connect to one event loop at once, by TLS. */
+@Timeout(180)
+class TlsCrowdTest {
+    private static final int CROWD = 400;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir
+    Path directory;
+
+    private final EventLoopGroup serving = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup connecting = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    /** Of who is connected already: the crowd's loop is busy with the crowd. */
+    private final EventLoopGroup connected = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+    @AfterEach
+    void stop() {
+        connected.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        connecting.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        serving.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    @Test
+    void allComeThroughAndWhoIsConnectedGoesOn() throws Exception {
+        TestStores stores = new TestStores(directory);
+        Path identity = stores.pem("node");
+        SslContext ofServer = SslContextBuilder.forServer(identity.toFile(), identity.toFile())
+                .build();
+        ConnectOptions options = new ConnectOptions(
+                "crowd",
+                PATIENCE,
+                Optional.of(SslContextBuilder.forClient()
+                        .trustManager(stores.authority().toFile())
+                        .build()),
+                true);
+        ServerConfig config = ServerConfig.of("SSL", "127.0.0.1", 0)
+                .withSecurity(
+                        new ListenerSecurity(Optional.of(() -> ofServer), ListenerSecurity.PeerNames.ANONYMOUS, 0));
+        try (ProtocolServer server = ProtocolServer.bind(
+                config,
+                ReplicationApis.CATALOG,
+                serving,
+                request -> request.reply(HighWatermarksResponse.failed(Errors.NONE)),
+                NetworkListener.NONE)) {
+            int port = server.localAddress().getPort();
+            AtomicInteger answers = new AtomicInteger();
+            goOn(connect(port, connected, options).get(), answers);
+            List<CompletableFuture<Integer>> crowd = new ArrayList<>();
+            for (int i = 0; i < CROWD; i++) {
+                crowd.add(connect(port, connecting, options).thenApply(client -> answers.get()));
+            }
+            int least = Integer.MAX_VALUE;
+            int most = 0;
+            for (CompletableFuture<Integer> one : crowd) {
+                int answered = one.get(); // none has failed
+                least = Math.min(least, answered);
+                most = Math.max(most, answered);
+            }
+            assertThat(most - least).isGreaterThan(CROWD / 10);
+            assertThat(server.connectionCount()).isEqualTo(1 + CROWD);
+            assertThat(server.handshakesWaiting()).isZero();
+        }
+    }
+
+    private static CompletableFuture<ProtocolClient> connect(int port, EventLoopGroup loop, ConnectOptions options) {
+        return ProtocolClient.connect("127.0.0.1", port, ReplicationApis.CATALOG, loop, options);
+    }
+
+    /** Asks again whenever it is answered. */
+    private static void goOn(ProtocolClient client, AtomicInteger answers) {
+        var unused = client.send(
+                        ReplicationApis.HIGH_WATERMARKS,
+                        (short) 0,
+                        new HighWatermarksRequest("any", List.of()),
+                        PATIENCE)
+                .thenAccept(answer -> {
+                    answers.incrementAndGet();
+                    goOn(client, answers);
+                });
+    }
+}

@@ -1,0 +1,435 @@
+package io.braid.broker.empty;
+
+import io.braid.broker.config.RuleKeys;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.EmptyTopicsRequest;
+import io.braid.broker.peer.EmptyTopicsRequest.Part;
+import io.braid.broker.peer.EmptyTopicsResponse;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.Shards;
+import io.braid.controller.Command;
+import io.braid.controller.Command.EmptyTopic;
+import io.braid.controller.Command.LedShard;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.PrefixRules;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.network.RequestContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes topics that have been empty for as long as their rule says ({@link RuleKeys#EMPTY_RETENTION_MS}). A round looks at all topics that have such a
+ * rule; its thread ends when there are none. Requests of other brokers come from any thread.
+ */
+public final class EmptyTopics implements AutoCloseable {
+    /** How often {@link #poll} is to be called. */
+    public static final long POLL_MS = 1000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EmptyTopics.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long LONGEST_INTERVAL_MS = 300_000;
+    /** Topics that a shard's thread looks at in one go. */
+    private static final int LOOK = 1000;
+    /** Topics that are deleted together. */
+    private static final int BATCH = 1000;
+
+    private final int brokerId;
+    private final MetadataSource metadata;
+    private final Shards shards;
+    private final PeerCalls peers;
+    private final LongSupplier clockMs;
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            runnable -> {
+                Thread made = new Thread(runnable, "braid-empty-topics");
+                made.setDaemon(true);
+                return made;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    /** Read by any thread. */
+    private volatile EmptySince seen = new EmptySince();
+    /** Whether a shard may have closed a topic since it was last swept. */
+    private volatile boolean closedSome;
+
+    // Of the round's thread.
+    private long nextRoundMs = Long.MIN_VALUE;
+    private long attempts;
+    /** Deletions of which nobody knows whether they were carried out: to be asked for again until that is known. */
+    private final List<Closing> undecided = new ArrayList<>();
+    /** What other brokers have not been told yet, by broker. */
+    private final Map<Integer, List<Part>> toOpen = new HashMap<>();
+
+    private Shortest shortest = new Shortest(PrefixRules.NONE, Long.MAX_VALUE);
+
+    /** The shortest time that any rule gives empty topics. */
+    private record Shortest(PrefixRules of, long ms) {}
+
+    /** @param clockMs never goes back */
+    public EmptyTopics(int brokerId, MetadataSource metadata, Shards shards, PeerCalls peers, LongSupplier clockMs) {
+        this.brokerId = brokerId;
+        this.metadata = metadata;
+        this.shards = shards;
+        this.peers = peers;
+        this.clockMs = clockMs;
+    }
+
+    /**
+     * A topic on its way out.
+     *
+     * @param key of what is seen of it in its first shard
+     * @param parts by the broker that leads them; without those that are known to be open
+     * @param closed those that take no writes any more
+     */
+    private record Closing(TopicImage topic, long key, Map<Integer, List<Part>> parts, List<LedShard> closed) {
+        boolean complete() {
+            return closed.size() == topic.shardIds().size();
+        }
+    }
+
+    /** Begins a round if it is time for one and none is under way. Any thread; does not block. */
+    public void poll() {
+        ClusterImage image = metadata.image();
+        if (closedSome || seen.size() > 0 || shortestMs(image.prefixRules()) < Long.MAX_VALUE) {
+            thread.execute(this::round);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // rules are looked at once for all images that share them
+    private synchronized long shortestMs(PrefixRules rules) {
+        if (rules != shortest.of()) {
+            long[] ms = {Long.MAX_VALUE};
+            rules.forEach(rule -> ms[0] = Math.min(ms[0], retentionMs(rule.settings())));
+            shortest = new Shortest(rules, ms[0]);
+        }
+        return shortest.ms();
+    }
+
+    /** Long.MAX_VALUE for ever. */
+    private static long retentionMs(Configs settings) {
+        String text = settings.get(RuleKeys.EMPTY_RETENTION_MS.name());
+        long ms = text == null ? -1 : RuleKeys.EMPTY_RETENTION_MS.type().parse(text);
+        return ms < 0 ? Long.MAX_VALUE : ms;
+    }
+
+    private static long retentionMs(ClusterImage image, TopicImage topic) {
+        return topic.internal() || topic.isView() ? Long.MAX_VALUE : retentionMs(image.settings(topic));
+    }
+
+    private void round() {
+        try {
+            ClusterImage image = metadata.image();
+            settle(image);
+            long nowMs = clockMs.getAsLong();
+            if (nowMs >= nextRoundMs) {
+                long shortestMs = shortestMs(image.prefixRules());
+                nextRoundMs = nowMs + Math.min(LONGEST_INTERVAL_MS, shortestMs / 8);
+                List<Due> due = shortestMs == Long.MAX_VALUE ? forget() : look(image, nowMs);
+                for (int from = 0; from < due.size(); from += BATCH) {
+                    delete(image, due.subList(from, Math.min(due.size(), from + BATCH)));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.warn("event=empty_topics_failed", e);
+        }
+    }
+
+    private List<Due> forget() {
+        seen = new EmptySince();
+        return List.of();
+    }
+
+    /** What an earlier round has left open. */
+    private void settle(ClusterImage image) throws InterruptedException {
+        if (closedSome) {
+            closedSome = false;
+            closedSome |= shards.sweepClosed(image)
+                    .completeOnTimeout(true, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        if (!undecided.isEmpty()) {
+            List<Closing> again = List.copyOf(undecided);
+            undecided.clear();
+            submit(again);
+        }
+        Map<Integer, List<Part>> untold = new HashMap<>(toOpen);
+        toOpen.clear();
+        for (Map.Entry<Integer, List<Part>> each : untold.entrySet()) {
+            openAgain(
+                    each.getKey(),
+                    each.getValue().stream()
+                            .filter(part -> image.shard(part.shardId())
+                                    .filter(shard -> shard.leader() == each.getKey())
+                                    .isPresent())
+                            .toList());
+        }
+    }
+
+    // ---- what is empty
+
+    /** Looks at all topics that have a rule; returns those that this broker is to delete. */
+    private List<Due> look(ClusterImage image, long nowMs) {
+        Look look = new Look(image, nowMs);
+        image.forEachTopic(topic -> {
+            if (retentionMs(image, topic) < Long.MAX_VALUE) {
+                look.add(topic);
+            }
+        });
+        look.finish();
+        seen = look.now;
+        return look.due;
+    }
+
+    /** @param key of what is seen of it in its first shard */
+    private record Due(TopicImage topic, long key) {}
+
+    /** One look at all topics. */
+    private final class Look {
+        private final ClusterImage image;
+        private final long nowMs;
+        private final EmptySince before = seen;
+        private final EmptySince now = new EmptySince();
+        private final Map<Integer, List<TopicImage>> toAsk = new HashMap<>();
+        private final List<Due> due = new ArrayList<>();
+
+        Look(ClusterImage image, long nowMs) {
+            this.image = image;
+            this.nowMs = nowMs;
+        }
+
+        void add(TopicImage topic) {
+            for (int shardId : topic.shardIds()) {
+                if (image.shard(shardId).orElseThrow().replicas().contains(brokerId)) {
+                    List<TopicImage> some = toAsk.computeIfAbsent(shardId, id -> new ArrayList<>());
+                    some.add(topic);
+                    if (some.size() == LOOK) {
+                        ask(shardId, some);
+                        some.clear();
+                    }
+                }
+            }
+        }
+
+        void finish() {
+            toAsk.forEach(this::ask);
+        }
+
+        private void ask(int shardId, List<TopicImage> topics) {
+            long[] ends = shards.ends(
+                            shardId, topics.stream().map(TopicImage::id).toList())
+                    .completeOnTimeout(new long[0], TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            for (int i = 0; i < ends.length; i++) {
+                if (ends[i] >= 0) {
+                    note(shardId, topics.get(i), ends[i]);
+                }
+            }
+        }
+
+        private void note(int shardId, TopicImage topic, long ends) {
+            long key = EmptySince.key(topic.id(), shardId, ends);
+            long since = Math.min(nowMs, before.get(key));
+            now.put(key, since);
+            ShardImage first = image.shardOf(topic, 0);
+            if (first.id() == shardId
+                    && first.leader() == brokerId
+                    && nowMs - since >= retentionMs(image, topic)
+                    && since < nowMs) {
+                due.add(new Due(topic, key));
+            }
+        }
+    }
+
+    /** Whether a topic that is empty in a shard has been so for long enough; on the shard's thread. */
+    private boolean isDue(Uuid topicId, int shardId, long ends) {
+        ClusterImage image = metadata.image();
+        long since = seen.get(EmptySince.key(topicId, shardId, ends));
+        return since != EmptySince.NOT_SEEN
+                && image.topic(topicId)
+                        .filter(topic -> clockMs.getAsLong() - since >= retentionMs(image, topic))
+                        .isPresent();
+    }
+
+    // ---- deletion
+
+    private void delete(ClusterImage image, List<Due> topics) throws InterruptedException {
+        attempts++;
+        Map<Integer, List<Part>> byLeader = new LinkedHashMap<>();
+        Map<Uuid, Closing> closing = new LinkedHashMap<>();
+        Set<Uuid> pending = undecided.stream().map(each -> each.topic().id()).collect(Collectors.toSet());
+        for (Due due : topics) {
+            TopicImage topic = due.topic();
+            if (pending.contains(topic.id())) {
+                continue; // a failed attempt would reopen the topic while its deletion can still be applied
+            }
+            ShardImage first = image.shardOf(topic, 0);
+            Decider decider = new Decider(first.id(), first.leaderEpoch(), attempts);
+            Map<Integer, List<Part>> parts = new HashMap<>();
+            for (int shardId : topic.shardIds()) {
+                parts.computeIfAbsent(image.shard(shardId).orElseThrow().leader(), id -> new ArrayList<>())
+                        .add(new Part(topic.id(), shardId, decider));
+            }
+            if (!parts.containsKey(ShardImage.NO_LEADER)) {
+                parts.forEach((leader, some) -> byLeader.computeIfAbsent(leader, id -> new ArrayList<>())
+                        .addAll(some));
+                closing.put(topic.id(), new Closing(topic, due.key(), parts, new ArrayList<>()));
+            }
+        }
+        for (Map.Entry<Integer, List<Part>> each : byLeader.entrySet()) {
+            List<Part> parts = each.getValue();
+            List<Integer> epochs = ask(each.getKey(), true, parts);
+            for (int i = 0; i < epochs.size(); i++) {
+                Part part = parts.get(i);
+                Closing topic = closing.get(part.topicId());
+                if (epochs.get(i) >= 0) {
+                    topic.closed().add(new LedShard(part.shardId(), epochs.get(i)));
+                } else {
+                    topic.parts().get(each.getKey()).remove(part);
+                }
+            }
+        }
+        List<Closing> complete =
+                closing.values().stream().filter(Closing::complete).toList();
+        for (Closing each : closing.values()) {
+            if (!each.complete()) {
+                stays(each);
+            }
+        }
+        submit(complete);
+    }
+
+    private void submit(List<Closing> topics) throws InterruptedException {
+        if (topics.isEmpty()) {
+            return;
+        }
+        CommandResult result = result(new Command.DeleteEmptyTopics(topics.stream()
+                .map(each -> new EmptyTopic(each.topic().id(), each.closed()))
+                .toList()));
+        if (!result.ok()) {
+            undecided.addAll(topics);
+            closedSome = true;
+            return;
+        }
+        List<String> deleted = new ArrayList<>();
+        for (int i = 0; i < topics.size(); i++) {
+            if (result.items().get(i).ok()) {
+                deleted.add(topics.get(i).topic().name());
+            } else if (result.items().get(i).error() != Errors.UNKNOWN_TOPIC_ID) {
+                // A topic that is already deleted must stay closed on leaders whose metadata still shows it.
+                stays(topics.get(i));
+            }
+        }
+        if (!deleted.isEmpty()) {
+            LOG.info(
+                    "event=empty_topics_deleted count={} topics={}",
+                    deleted.size(),
+                    deleted.size() <= 10 ? deleted : deleted.subList(0, 10) + "...");
+        }
+    }
+
+    private CommandResult result(Command command) throws InterruptedException {
+        try {
+            return metadata.submit(command).get();
+        } catch (ExecutionException e) {
+            return CommandResult.failed(Errors.REQUEST_TIMED_OUT, e.toString());
+        }
+    }
+
+    /** It is not asked about again before it has been empty for as long once more. */
+    private void stays(Closing topic) throws InterruptedException {
+        seen.restart(topic.key(), clockMs.getAsLong());
+        for (Map.Entry<Integer, List<Part>> each : topic.parts().entrySet()) {
+            openAgain(each.getKey(), each.getValue());
+        }
+    }
+
+    private void openAgain(int leader, List<Part> parts) throws InterruptedException {
+        List<Integer> told = parts.isEmpty() ? List.of() : ask(leader, false, parts);
+        for (int i = 0; i < parts.size(); i++) {
+            if (i >= told.size() || told.get(i) < 0) {
+                toOpen.computeIfAbsent(leader, id -> new ArrayList<>()).add(parts.get(i));
+                closedSome = true;
+            }
+        }
+    }
+
+    /** The answer for each part; none if the broker cannot be asked. */
+    private List<Integer> ask(int leader, boolean close, List<Part> parts) throws InterruptedException {
+        EmptyTopicsRequest request = new EmptyTopicsRequest(metadata.image().clusterId(), close, parts);
+        try {
+            return (leader == brokerId
+                            ? answer(request)
+                            : peers.ask(leader, request.apiKey(), request, TIMEOUT)
+                                    .thenApply(EmptyTopicsResponse.class::cast))
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .epochs();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("event=empty_topics_not_answered broker={} reason=\"{}\"", leader, e.toString());
+            return List.of();
+        }
+    }
+
+    // ---- requests
+
+    /** Answers an {@link EmptyTopicsRequest} of another broker. */
+    public void handle(RequestContext context) {
+        var unused = answer((EmptyTopicsRequest) context.body()).thenAccept(context::reply);
+    }
+
+    private CompletableFuture<EmptyTopicsResponse> answer(EmptyTopicsRequest request) {
+        List<CompletableFuture<Integer>> epochs = new ArrayList<>();
+        boolean ours = request.clusterId().equals(metadata.image().clusterId());
+        for (Part part : request.parts()) {
+            epochs.add(ours ? answer(part, request.close()) : CompletableFuture.completedFuture(-1));
+        }
+        return CompletableFuture.allOf(epochs.toArray(CompletableFuture[]::new))
+                .thenApply(done -> new EmptyTopicsResponse(
+                        epochs.stream().map(CompletableFuture::join).toList()));
+    }
+
+    private CompletableFuture<Integer> answer(Part part, boolean close) {
+        if (!close) {
+            return CompletableFuture.completedFuture(
+                    shards.openAgain(part.shardId(), part.topicId(), part.decider()) ? 0 : -1);
+        }
+        closedSome = true;
+        return shards.closeEmpty(
+                part.shardId(),
+                part.topicId(),
+                part.decider(),
+                ends -> isDue(part.topicId(), part.shardId(), ends),
+                metadata::image);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

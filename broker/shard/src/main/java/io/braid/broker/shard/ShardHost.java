@@ -1,0 +1,562 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.operator.ShardStatus;
+import io.braid.broker.shard.replica.FollowerPosition;
+import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.ReplicaAnswer;
+import io.braid.broker.shard.replica.ReplicaConfig;
+import io.braid.broker.shard.replica.ReplicaFetch;
+import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.transaction.TransactionJoins;
+import io.braid.log.SharedLog;
+import io.braid.log.compact.CompactionScan;
+import io.braid.log.disk.LogFlusher;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.entry.LostEntries;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * One shard on this broker: the replica core with its log, and the order in which a poll of the shard's thread does what is to be
+ * done with them. Around the core are the answers that wait ({@link Acknowledgements}), what clients read ({@link ShardReads}), the
+ * followers that ask ({@link ReplicaServing}), the leader that is followed ({@link ReplicaFollowing}), what ends data
+ * ({@link ShardDeletions}), changes of the in-sync set ({@link InSyncChanges}), forces ({@link GroupFlush}) and the upkeep of the log
+ * ({@link LogMaintenance}).
+ *
+ * <p>Owned by its shard thread, and its parts with it; other threads reach it through {@link Shards} and
+ * {@link ShardReplication}. A fault of its log takes this shard offline and nothing else.
+ */
+final class ShardHost implements Participation.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
+
+    /** What a host needs of its surroundings; the same for all hosts of a thread. */
+    record Surroundings(
+            ReplicaConfig config,
+            FlushThread flushThread,
+            Executor background,
+            InSyncProposer proposer,
+            Consumer<FollowerPosition> acked,
+            ShardEvents events,
+            TransactionJoins transactions) {}
+
+    private final int shardId;
+    private final SharedLog log;
+    private final ShardReplica replica;
+    private final FetchNotifier news;
+    private final ShardReads reads;
+    private final ReplicaServing followers;
+    private final ReplicaFollowing following;
+    private final Acknowledgements acks;
+    private final LeaderIsolation cutOff;
+    private final HeldAppends held;
+    private final Participation participation;
+    private final ShardDeletions deletions;
+    private final ClosedTopics closed;
+    private final InSyncWithdrawal withdrawal;
+    private final InSyncChanges inSync;
+    private final LogMaintenance maintenance;
+    private final GroupFlush flush;
+    private final FollowerWakeups wakeups;
+    private final ShardThread thread;
+    private final Surroundings around;
+
+    private boolean dirty;
+    private boolean offline;
+    private volatile boolean appendDropped;
+
+    ShardHost(int shardId, SharedLog log, ShardThread thread, Surroundings around) {
+        this.shardId = shardId;
+        this.log = log;
+        this.thread = thread;
+        this.around = around;
+        this.news = new FetchNotifier(log);
+        SharedLogStore store = new SharedLogStore(log);
+        this.replica = new ShardReplica(shardId, around.config(), store, news);
+        this.reads = new ShardReads(shardId, log, replica, news);
+        this.followers = new ReplicaServing(shardId, log, replica, thread);
+        this.following = new ReplicaFollowing(this, log, replica, news);
+        this.acks = new Acknowledgements(replica);
+        this.cutOff = new LeaderIsolation(replica);
+        this.held = new HeldAppends(replica);
+        this.participation = new Participation(this, store, replica, around.transactions());
+        this.deletions = new ShardDeletions(this, store, replica, log::retentionScan, around.background());
+        this.closed = new ClosedTopics(this, store, replica);
+        this.withdrawal = new InSyncWithdrawal(
+                around.config().brokerId(), log.lostEntries().isPresent());
+        this.inSync = new InSyncChanges(shardId, replica, withdrawal, around.proposer(), thread, this::markDirty);
+        this.maintenance = new LogMaintenance(log, replica, around.background());
+        this.wakeups = new FollowerWakeups(around.config().brokerId());
+        this.flush = new GroupFlush(this, log, around.config().flush(), around.flushThread());
+    }
+
+    @Override
+    public int shardId() {
+        return shardId;
+    }
+
+    ShardThread thread() {
+        return thread;
+    }
+
+    @Override
+    public void submit(LongConsumer step) {
+        thread.submitSurely(step::accept);
+    }
+
+    SharedLog log() {
+        return log;
+    }
+
+    LogFlusher flusher() {
+        return log.flusher();
+    }
+
+    ShardReads reads() {
+        return reads;
+    }
+
+    /** Any thread. */
+    FollowerWakeups wakeups() {
+        return wakeups;
+    }
+
+    ReplicaFollowing following() {
+        return following;
+    }
+
+    Participation participation() {
+        return participation;
+    }
+
+    ShardDeletions deletions() {
+        return deletions;
+    }
+
+    ClosedTopics closed() {
+        return closed;
+    }
+
+    /** The topics are gone from the metadata: nobody reads them any more, and who leads ends their data. */
+    void onTopicsDeleted(Set<Uuid> topics, long nowMs) {
+        news.onTopicsDeleted(topics);
+        topics.forEach(topic -> deletions.deleteTopic(topic, nowMs));
+    }
+
+    /** Whether the log has failed or is about to be replaced: nothing is read from it or appended to it any more. */
+    @Override
+    public boolean offline() {
+        return offline;
+    }
+
+    // ---- role
+
+    /** Follows a newer image. */
+    void assign(ShardAssignment assignment, long nowMs) {
+        withdrawal.onImage(assignment);
+        if (offline) {
+            return;
+        }
+        int epochBefore = replica.leaderEpoch();
+        boolean led = replica.leads();
+        if (assignment.leader() == around.config().brokerId() && withdrawal.refusesToLead()) {
+            logRefusal(assignment);
+            resign();
+            return;
+        }
+        if (assignment.leader() == around.config().brokerId()) {
+            // Who leads on, in a new epoch, keeps its log: what was appended will be committed, and is still owed an
+            // answer.
+            appendPending(nowMs);
+            if (offline) {
+                return;
+            }
+        }
+        try {
+            replica.assign(assignment, nowMs);
+        } catch (IOException | RuntimeException e) {
+            goOffline(e);
+            return;
+        }
+        if (led && !replica.leads()) {
+            acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
+            held.onLeadLost();
+            participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+        if (replica.leads() != led || replica.leaderEpoch() != epochBefore) {
+            settleHeld(nowMs);
+            logRole(assignment);
+            news.onRoleChanged();
+            followers.onRoleChanged(nowMs);
+        }
+        flush.requestIfBehind();
+        markDirty();
+    }
+
+    private void settleHeld(long nowMs) {
+        if (replica.leads()) {
+            held.release(task -> append(task, nowMs));
+        } else {
+            held.refuse();
+        }
+    }
+
+    /**
+     * Pauses appends for at most {@code maxMs}, and calls back once everything in the log is committed: then another leader can be elected
+     * without any replica having to truncate its log. Calls back with false if this broker does not lead, or stops leading.
+     */
+    void quiesce(long maxMs, Consumer<Boolean> committed, long nowMs) {
+        appendPending(nowMs);
+        if (leaderEpoch() < 0) {
+            committed.accept(false);
+            return;
+        }
+        held.quiet(nowMs + maxMs);
+        whenCommitted(replica.nextLsn(), error -> committed.accept(error == Errors.NONE));
+    }
+
+    @Override
+    public void whenCommitted(long lsn, Consumer<Errors> answer) {
+        acks.whenCommitted(lsn, new WaitingAcks.Ack() {
+            @Override
+            public void reached() {
+                answer.accept(Errors.NONE);
+            }
+
+            @Override
+            public void failed(Errors error) {
+                answer.accept(error);
+            }
+        });
+    }
+
+    /** Ends the pause of {@link #quiesce} if this broker still leads. */
+    void resume(long nowMs) {
+        if (leaderEpoch() >= 0) {
+            settleHeld(nowMs);
+        }
+    }
+
+    /**
+     * To be called now and then while no controller can be reached. If no follower answers either, requests that wait for a commit
+     * fail with NETWORK_EXCEPTION.
+     */
+    void onCutOff() {
+        if (!offline && cutOff.look()) {
+            acks.giveUpOnCommits(Errors.NETWORK_EXCEPTION);
+        }
+    }
+
+    private void logRole(ShardAssignment assignment) {
+        // A shard without entries is nothing that anybody would look for.
+        LOG.atLevel(log.nextLsn() > 0 ? Level.INFO : Level.DEBUG)
+                .log(
+                        "event=shard_role shard={} role={} leader={} epoch={} in_sync={} end={} committed={}",
+                        shardId,
+                        replica.leads() ? "leader" : replica.isFollower() ? "follower" : "none",
+                        assignment.leader(),
+                        assignment.leaderEpoch(),
+                        assignment.inSync(),
+                        replica.nextLsn(),
+                        replica.commitLsn());
+    }
+
+    private void logRefusal(ShardAssignment assignment) {
+        LostEntries lost = log.lostEntries().orElseThrow();
+        LOG.error(
+                "event=leadership_refused shard={} epoch={} lost_from={} lost_to={} reason=\"{}\"",
+                shardId,
+                assignment.leaderEpoch(),
+                lost.fromLsn(),
+                lost.toLsn(),
+                lost.reason());
+    }
+
+    void resign() {
+        replica.resign();
+        wakeups.stopLeading();
+        acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
+        held.refuse();
+        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        news.onRoleChanged();
+        followers.answerWaiting();
+    }
+
+    @Override
+    public int leaderEpoch() {
+        return !offline && replica.leads() ? replica.leaderEpoch() : -1;
+    }
+
+    ShardStatus status() {
+        return new ShardStatus(
+                shardId,
+                leaderEpoch() >= 0,
+                log.sizeBytes(),
+                replica.nextLsn(),
+                replica.commitLsn(),
+                replica.appendedBytes());
+    }
+
+    // ---- produce
+
+    /** Takes a request's batches; they are appended at the end of this poll, with all others that came for this shard. */
+    void append(AppendTask task, long nowMs) {
+        if (offline) {
+            take(task);
+        } else if (!held.keep(task, nowMs)) {
+            if (leaderEpoch() >= 0 && task.writer().isPresent()) {
+                participation.add(task);
+            } else {
+                take(task);
+            }
+        }
+    }
+
+    /** An append was rejected because the shard thread's queue was full. Any thread. */
+    void onAppendDropped() {
+        appendDropped = true;
+    }
+
+    @Override
+    public void take(AppendTask task) {
+        acks.add(task);
+        markDirty();
+    }
+
+    /** The end of a poll: appends what came, commits, and answers who waited for it. */
+    void finish(long nowMs) {
+        dirty = false;
+        appendPending(nowMs);
+        if (!offline) {
+            replica.advanceCommit();
+            acks.advance();
+            followers.finish();
+            publishCommits();
+        }
+        maintain(nowMs);
+    }
+
+    private void publishCommits() {
+        if (replica.leads()) {
+            wakeups.publish(replica.nextLsn(), replica.commitLsn(), replica.awaited());
+        } else {
+            wakeups.stopLeading();
+        }
+    }
+
+    /** Appends the batches that came in this poll, also for an entry that goes behind them. */
+    @Override
+    public void appendPending(long nowMs) {
+        if (acks.pending().isEmpty()) {
+            return;
+        }
+        if (appendDropped) {
+            appendDropped = false;
+            replica.onBatchesDropped();
+        }
+        List<PartitionAppend> batches = new ArrayList<>();
+        for (AppendTask task : acks.pending()) {
+            addThoseWelcome(task, batches);
+        }
+        if (!batches.isEmpty()) {
+            append(batches, nowMs);
+        }
+        acks.onAppended();
+    }
+
+    private void addThoseWelcome(AppendTask task, List<PartitionAppend> batches) {
+        if (offline) {
+            task.fail(Errors.KAFKA_STORAGE_ERROR, "the log of shard " + shardId + " is offline");
+        } else if (task.waitForCommit() && cutOff.lasts()) {
+            task.fail(Errors.NETWORK_EXCEPTION, "this broker is cut off from the cluster");
+            replica.onBatchesDropped();
+        } else {
+            closed.admit(task.appends(), batches);
+        }
+    }
+
+    private void append(List<PartitionAppend> batches, long nowMs) {
+        long countBefore = replica.appendedBatches();
+        long recordsBefore = replica.appendedRecords();
+        long bytesBefore = replica.appendedBytes();
+        Exception failure = null;
+        try {
+            replica.append(batches, nowMs);
+        } catch (IOException | RuntimeException e) {
+            failure = e;
+        }
+        if (replica.appendedBatches() > countBefore) {
+            withdrawal.onAppended();
+            around.events()
+                    .appended(
+                            (int) (replica.appendedBatches() - countBefore),
+                            replica.appendedRecords() - recordsBefore,
+                            replica.appendedBytes() - bytesBefore);
+            flush.request();
+        }
+        if (failure instanceof LogFullException) {
+            LOG.warn("event=append_refused shard={} reason=\"{}\"", shardId, failure.getMessage());
+            onFull(nowMs);
+        } else if (failure != null) {
+            goOffline(failure);
+        }
+    }
+
+    /** An entry that is no client's batch was appended. */
+    @Override
+    public void onControlEntry() {
+        flush.request();
+        markDirty();
+    }
+
+    /** A look for what is to be compacted; a follower's log is compacted as a leader's is. */
+    Optional<CompactionScan> compactionScan() {
+        return offline ? Optional.empty() : log.compactionScan();
+    }
+
+    // ---- replication
+
+    /** Answers a follower at the end of this poll, or later if it waits for entries. */
+    void serveReplica(
+            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer, long nowMs) {
+        if (offline) {
+            answer.accept(replica.answer(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
+            return;
+        }
+        followers.add(fetch, interest, reads, answer, nowMs);
+        markDirty();
+    }
+
+    /** Takes note of what a follower has. */
+    void acknowledge(ReplicaFetch fetch, long nowMs) {
+        if (!offline) {
+            followers.acknowledge(fetch, nowMs);
+            markDirty();
+        }
+    }
+
+    void forget(ReplicaInterest interest) {
+        followers.forget(interest);
+    }
+
+    /** Entries of a leader may have been appended or committed. */
+    void onReplicated() {
+        withdrawal.onAppended();
+        flush.requestIfBehind();
+        markDirty();
+    }
+
+    /** The disk is full: this replica leaves the in-sync set until it has caught up again. */
+    void onFull(long nowMs) {
+        withdrawal.onFull();
+        inSync.withdraw(nowMs);
+    }
+
+    // ---- durability
+
+    /** The log is durable below {@code lsn}. Flush thread. */
+    void flushed(long lsn) {
+        thread.submitSurely(nowMs -> onFlushed(lsn));
+    }
+
+    /** The log could not be forced: what the disk holds is unknown, so the shard goes offline. Flush thread. */
+    void flushFailed(Exception e) {
+        thread.submitSurely(nowMs -> goOffline(e));
+    }
+
+    private void onFlushed(long lsn) {
+        flush.onForced(lsn);
+        if (offline) {
+            return;
+        }
+        FollowerPosition position = replica.position();
+        if (position.follows()) {
+            around.acked().accept(position);
+        }
+        markDirty();
+    }
+
+    // ---- timers
+
+    void tick(long nowMs) {
+        inSync.withdraw(nowMs);
+        if (!offline) {
+            replica.tick(nowMs);
+            inSync.propose(nowMs);
+            acks.expire(nowMs);
+            participation.tick(nowMs);
+            held.tick(nowMs, task -> append(task, nowMs));
+        }
+        maintain(nowMs);
+    }
+
+    private void maintain(long nowMs) {
+        if (!offline) {
+            maintenance.poll(nowMs);
+        }
+    }
+
+    /** Waits for what runs on the log in the background, after {@link #retire}. Another thread. */
+    void awaitBackgroundJobs() throws InterruptedException {
+        maintenance.awaitJobs();
+    }
+
+    /** The log is about to be replaced: nothing is done with it any more but to close it. */
+    void retire() {
+        if (!offline) {
+            offline = true;
+            resign();
+            followers.fail(Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+    }
+
+    void onDirectoryFailed() {
+        goOffline(new IOException("the log directory has failed"));
+    }
+
+    void close() throws IOException {
+        acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
+        held.refuse();
+        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        log.close();
+    }
+
+    // ---- helpers
+
+    /** Makes the thread call {@link #finish} at the end of this poll. */
+    private void markDirty() {
+        if (!dirty) {
+            dirty = true;
+            thread.markDirty(this);
+        }
+    }
+
+    /** Takes the shard offline: its log can no longer be trusted, and is only closed from now on. */
+    @Override
+    public void goOffline(Exception e) {
+        if (offline) {
+            return;
+        }
+        offline = true;
+        withdrawal.onFailed();
+        LOG.error("event=shard_offline shard={}", shardId, e);
+        replica.resign();
+        wakeups.stopLeading();
+        followers.fail(Errors.KAFKA_STORAGE_ERROR);
+        acks.fail(Errors.KAFKA_STORAGE_ERROR);
+        held.refuse();
+        participation.onLeadLost(Errors.KAFKA_STORAGE_ERROR);
+        news.onRoleChanged();
+    }
+}

@@ -1,0 +1,241 @@
+package io.braid.broker.view;
+
+import io.braid.broker.config.ViewRecords;
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.WholeLog;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.read.LogOrderReader;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.util.function.Supplier;
+
+/**
+ * Reads what a view shows of one shard, for one client. Remembers its place, and how much it has passed over since the client last came, as that is not looked at
+ * again. Used by one thread at a time; reading blocks.
+ */
+public final class ViewReader {
+    /** Of the log that one call looks at, more or less, whatever it finds. */
+    private static final int MOST_SCANNED_BYTES = 16 << 20;
+
+    /** How large the next answer may get is guessed by this. */
+    private static final int EXPECTED_RECORD_BYTES = 512;
+
+    private final ShardLooks shards;
+    private final Supplier<ClusterImage> image;
+    private final TopicNames names;
+    private final TopicImage view;
+    private final boolean committed;
+    private LogOrderReader log = new LogOrderReader();
+
+    /** The shard's leader epoch at the last {@link #seek}. */
+    private int leaderEpoch = -1;
+
+    /** Where the client is. */
+    private long fromOffset = -1;
+    /** From there on nothing is for the client up to here. */
+    private long passedTo = -1;
+
+    private int epochPassed;
+    private boolean unfinished;
+    private boolean held;
+
+    /** The view's last stable offset, valid while {@link #held}. */
+    private long stableEnd;
+
+    /**
+     * For one partition of a view.
+     *
+     * @param names shared with other readers
+     * @param committed whether the client reads committed transactions only
+     */
+    public ViewReader(
+            ShardLooks shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
+        this.shards = shards;
+        this.image = image;
+        this.names = names;
+        this.view = view;
+        this.committed = committed;
+    }
+
+    /** What somebody who is no client reads of one partition, if the topic is a view or not. On the thread of the partition's shard. */
+    public static PartitionSnapshot look(
+            ShardLooks shards,
+            Supplier<ClusterImage> image,
+            Shards.Snapshots snapshots,
+            TopicImage topic,
+            int partition,
+            int clientLeaderEpoch) {
+        return topic.isView()
+                ? snapshots.whole(
+                        topic.id(),
+                        clientLeaderEpoch,
+                        0,
+                        new ViewReader(shards, image, new TopicNames(0), topic, false)::at,
+                        null)
+                : snapshots.of(topic.id(), partition, clientLeaderEpoch, null);
+    }
+
+    /** Whether it reads this very view, in this way. */
+    public boolean reads(TopicImage topic, boolean committedOnly) {
+        return committed == committedOnly
+                && view.idMsb() == topic.idMsb()
+                && view.idLsb() == topic.idLsb()
+                && view.configs().equals(topic.configs());
+    }
+
+    /** The shard's log as it is now, as this client sees it. */
+    public ViewedLog at(WholeLog whole) {
+        return new ViewedLog(this, whole);
+    }
+
+    /**
+     * Sets the client's position. Call it for every fetch, including one that has no room to read this partition: the scan progress applies only to
+     * the offset at which the scan started, and only within one leader epoch, because an unclean election can replace scanned entries.
+     */
+    public void seek(long offset, int currentLeaderEpoch) {
+        if (currentLeaderEpoch != leaderEpoch) {
+            leaderEpoch = currentLeaderEpoch;
+            log = new LogOrderReader();
+            restartAt(offset);
+        } else if (offset != fromOffset) {
+            restartAt(offset);
+        }
+    }
+
+    private void restartAt(long offset) {
+        fromOffset = offset;
+        passedTo = offset;
+        unfinished = false;
+        held = false;
+    }
+
+    /** Whether there may be something behind what was passed over: the client should ask again at once. */
+    public boolean isUnfinished() {
+        return unfinished;
+    }
+
+    /** Whether a transaction that is open keeps the client from what follows {@link #passedTo}. */
+    public boolean isHeld() {
+        return held;
+    }
+
+    /** The last stable offset to report while {@link #isHeld}; never below the client's position. */
+    public long stableEnd() {
+        return stableEnd;
+    }
+
+    /** From the offset where the client is, nothing is for it up to here. */
+    public long passedTo() {
+        return passedTo;
+    }
+
+    /** A batch without records, by which the client gets behind what was passed over; empty if that is nothing. */
+    public FetchedRecords moveOn(ByteBufAllocator alloc) {
+        if (passedTo <= fromOffset) {
+            return FetchedRecords.EMPTY;
+        }
+        BatchPacker packer = new BatchPacker(alloc, 0, 0);
+        packer.passTo(fromOffset, passedTo, epochPassed);
+        return packer.finish();
+    }
+
+    /** The next records, the first of which has {@code offset} or a later one; empty when what was looked at has none. */
+    FetchedRecords read(WholeLog whole, long offset, int maxBytes, long endOffset, ByteBufAllocator alloc)
+            throws IOException {
+        seek(offset, leaderEpoch);
+        unfinished = false;
+        held = false;
+        if (passedTo >= endOffset) {
+            return FetchedRecords.EMPTY;
+        }
+        long gapEnd = Math.min(endOffset, mark(whole).gapEnd(passedTo));
+        if (gapEnd > passedTo) {
+            passedTo = gapEnd;
+            epochPassed = whole.epochAt(gapEnd - 1);
+        }
+        ShownTopics topics = topics(whole);
+        long records = Math.min(endOffset - passedTo, maxBytes / EXPECTED_RECORD_BYTES + 1);
+        BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
+        boolean done = false;
+        try {
+            ViewPass pass = new ViewPass(packer, topics, whole.starts(), passedTo, transactions(whole), isAsStored());
+            long next = readLog(whole, endOffset, topics, pass);
+            long behind = pass.isStopped() ? pass.nextOffset() : next;
+            if (pass.isHeld()) {
+                // The client waits after the view's last stable record, not at the transaction, so that its lag is 0.
+                stableEnd = Math.max(fromOffset, ends(whole).stableBefore(behind));
+                behind = stableEnd;
+            }
+            held = pass.isHeld();
+            unfinished = behind < endOffset && !held;
+            int epoch = whole.epochAt(behind - 1);
+            if (packer.isEmpty()) {
+                passedTo = behind;
+                epochPassed = epoch;
+            } else {
+                packer.passTo(pass.nextOffset(), behind, epoch);
+            }
+            done = true;
+            return packer.finish();
+        } finally {
+            if (!done) {
+                packer.drop();
+            }
+        }
+    }
+
+    private long readLog(WholeLog whole, long endOffset, ShownTopics topics, ViewPass pass) throws IOException {
+        try {
+            return whole.entries().read(log, passedTo, endOffset, MOST_SCANNED_BYTES, topics, pass);
+        } catch (SegmentGoneException e) {
+            return pass.nextOffset(); // the client asks again, of the log as it is then
+        }
+    }
+
+    private ViewTransactions transactions(WholeLog whole) {
+        return !committed || whole.decided() ? null : new ViewTransactions(shards, whole);
+    }
+
+    /** Where readers of committed transactions have to stop now, before an offset that is committed. */
+    long stableOffset(WholeLog whole, long committedOffset) throws IOException {
+        ViewEnds ends = ends(whole);
+        long end = ends.highWatermark(committedOffset);
+        long firstHeld = whole.decided()
+                ? end
+                : new ViewTransactions(shards, whole).firstHeld(topics(whole), whole.offsets(), end);
+        return firstHeld < end ? ends.stableBefore(firstHeld) : ends.stableUpTo(end);
+    }
+
+    ViewEnds ends(WholeLog whole) {
+        return new ViewEnds(whole, mark(whole), () -> topics(whole), ViewScan.BUDGET_BYTES);
+    }
+
+    /** @param committedOnly whether to leave out the records of aborted and open transactions */
+    ViewCounts counts(WholeLog whole, boolean committedOnly) {
+        ViewTransactions transactions = committedOnly && !whole.decided() ? new ViewTransactions(shards, whole) : null;
+        return new ViewCounts(whole, mark(whole), topics(whole), transactions, ViewScan.BUDGET_BYTES);
+    }
+
+    private ViewMark mark(WholeLog whole) {
+        return whole.marks().of(view.id());
+    }
+
+    private boolean isAsStored() {
+        return ViewRecords.of(view) == ViewRecords.AS_STORED;
+    }
+
+    LogOrderReader log() {
+        return log;
+    }
+
+    ShownTopics topics(WholeLog whole) {
+        ClusterImage now = image.get();
+        return new ShownTopics(now, names.of(whole.shardId(), now), view);
+    }
+}

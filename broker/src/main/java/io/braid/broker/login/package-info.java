@@ -1,8 +1,0 @@
-/**
- * How clients log in by SASL.
- *
- * <p>Read {@link io.braid.broker.login.SaslHandlers} first: it answers the two requests of a login, with the servers that kafka-clients
- * has for each mechanism. {@link io.braid.broker.login.ScramUsers} has the credentials of the cluster. Passwords and tokens are
- * checked on threads of their own, never on an event loop.
- */
-package io.braid.broker.login;
