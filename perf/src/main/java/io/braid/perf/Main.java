@@ -66,12 +66,12 @@ public final class Main implements Runnable {
 
     private Main() {}
 
-    /** Runs one command line and ends the process with its exit code: 0 good, 1 something was wrong, 2 usage. */
+    /** Runs the command and exits with 0 on success, 1 on failure or 2 on a usage error. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** All tools, as they are run and as tests parse for them. */
+    /** Returns the command line with all subcommands. */
     public static CommandLine commandLine() {
         return commandLine(new Main());
     }
@@ -92,7 +92,10 @@ public final class Main implements Runnable {
         });
     }
 
-    /** Whether brokers caused it, or what a client was told of them, rather than a tool: then its stack says nothing. */
+    /**
+     * Returns whether the exception comes from the brokers rather than from a bug, in which case its stack trace is
+     * useless.
+     */
     private static boolean isOfBrokers(Exception e) {
         return e instanceof TimeoutException
                 || e instanceof KafkaException
@@ -101,6 +104,6 @@ public final class Main implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which tool?");
+        throw new ParameterException(spec.commandLine(), "missing subcommand");
     }
 }

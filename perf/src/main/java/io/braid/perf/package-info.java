@@ -1,5 +1,5 @@
 /**
- * Tools that drive nodes from outside, as processes and by Kafka's protocol: {@code braid perf} and {@code braid chaos}.
- * Start at {@link io.braid.perf.Main}; each tool has a package of its own and knows no other.
+ * The {@code braid perf} tools, which run nodes as processes and use them over the Kafka protocol. Start with
+ * {@link io.braid.perf.Main}. Each tool has its own package and depends on no other tool.
  */
 package io.braid.perf;

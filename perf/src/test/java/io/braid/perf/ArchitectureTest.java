@@ -12,12 +12,12 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
-/** The tools know nodes from outside only, and not each other; what they share lies in four packages. */
+/** The tools use nodes only from the outside, and share code only through four packages. */
 @AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule toolsKnowNoModuleOfTheServer = noClasses()
+    static final ArchRule toolsDependOnNoServerModule = noClasses()
             .that()
             .resideInAPackage("io.braid.perf..")
             .should()
@@ -29,7 +29,7 @@ class ArchitectureTest {
                             "io.braid.protocol.text..")));
 
     @ArchTest
-    static final ArchRule toolsDoNotKnowEachOther = SlicesRuleDefinition.slices()
+    static final ArchRule toolsDoNotDependOnEachOther = SlicesRuleDefinition.slices()
             .matching("io.braid.perf.(*)..")
             .should()
             .notDependOnEachOther()

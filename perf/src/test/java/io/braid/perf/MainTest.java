@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class MainTest {
 
     @Test
-    void whatBrokersCauseIsOneLine() {
+    void brokerFailureIsReportedInOneLine() {
         StringWriter errors = new StringWriter();
         int exit = Main.commandLine()
                 .setErr(new PrintWriter(errors, true))

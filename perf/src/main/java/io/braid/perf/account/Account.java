@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * CPU seconds of one or more processes by part. What each thread used is known exactly; its stacks say for what. Owned by one thread.
+ * Breaks down the CPU time of one or more processes by {@link Part}. Each thread's CPU time is known exactly, and is
+ * apportioned by its stack samples. Owned by one thread.
  */
 final class Account {
     private static final long ENDED = -1;
@@ -27,13 +28,13 @@ final class Account {
     private long minorFaults;
 
     /**
-     * Where a part's time went.
+     * A call site and its CPU time.
      *
-     * @param name what the part was known by, and which method of the broker called it
+     * @param name the frame that determined the part, and the broker method that called it
      */
     record Place(String name, double seconds) {}
 
-    /** Adds what a process used in a time, and what it was found doing then. */
+    /** Adds the CPU time and the stack samples of one process over the same interval. */
     void add(ThreadTimes used, List<SampledStack> stacks) {
         userSeconds += used.process().user();
         kernelSeconds += used.process().kernel();
@@ -44,17 +45,17 @@ final class Account {
             byThread.computeIfAbsent(thread, id -> new ArrayList<>()).add(stack);
             samples += stack.samples();
         }
-        // Where the kernel's frames are hidden, a stack in a system call ends at the call, and both kinds of time
-        // belong to all stacks.
+        // If kernel frames are hidden, stacks end at the system call, so user and kernel time are spread over all
+        // stacks.
         boolean kernelSeen = stacks.stream().anyMatch(SampledStack::inKernel);
         Times ended = used.ended();
         double counted = ended.seconds()
                 + used.threads().values().stream().mapToDouble(Times::seconds).sum();
-        // Each thread's time is rounded, the process's is not.
+        // Thread times are rounded, so scale them to the exact process time.
         double exact = counted == 0 ? 0 : used.process().seconds() / counted;
         used.threads()
                 .forEach((id, times) -> spread(times.times(exact), byThread.getOrDefault(id, List.of()), kernelSeen));
-        // Where none ended, what is left is rounding too, and belongs to all.
+        // If no thread exited, the remainder is rounding error and is spread over all stacks.
         spread(ended.times(exact), byThread.getOrDefault(ENDED, stacks), kernelSeen);
     }
 
@@ -107,12 +108,12 @@ final class Account {
         return seconds.getOrDefault(part, 0.0);
     }
 
-    /** Of all parts, which is what the processes used. */
+    /** Returns the total CPU time of the processes. */
     double seconds() {
         return seconds.values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    /** The places of a part that took most, the heaviest first. */
+    /** Returns the most expensive call sites of a part, in descending order. */
     List<Place> top(Part part, int limit) {
         return places.getOrDefault(part, Map.of()).entrySet().stream()
                 .map(entry -> new Place(entry.getKey(), entry.getValue()))
@@ -129,7 +130,7 @@ final class Account {
         return kernelSeconds;
     }
 
-    /** In Java code that was interpreted, or compiled by the first compiler only. */
+    /** Returns the time spent in interpreted or C1-compiled Java code. */
     double coldSeconds() {
         return coldSeconds;
     }

@@ -26,17 +26,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf account}. Exit code 1 when a node, a load or the profiler failed. */
+/** {@code braid perf account}. Exits with 1 if a node, a workload or the profiler fails. */
 @Command(
         name = "account",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Where a broker's CPU goes for each GB: receiving, checking, copying, allocating pages, and so on.",
-            "Starts nodes of Braid and, with --kafka-home, of Apache Kafka in turn, gives them the loads while they are"
-                    + " fresh and again when they are warm, and samples their threads, in the kernel too where that is"
-                    + " allowed. Tables go to standard error, a JSON line for each account to standard output. Linux"
-                    + " only."
+            "Break down broker CPU time per GB: receiving, validating, copying, page allocation and so on.",
+            "Starts Braid nodes and, with --kafka-home, Apache Kafka nodes in turn. Runs each workload"
+                    + " before and after a warm-up and samples the threads, including kernel frames where"
+                    + " permitted. Prints tables to standard error and one JSON line per measurement to standard"
+                    + " output. Linux only."
         })
 public final class AccountCommand implements Callable<Integer> {
     private static final double GB = 1e9;
@@ -44,8 +44,8 @@ public final class AccountCommand implements Callable<Integer> {
     @Option(
             names = "--kafka-home",
             paramLabel = "DIR",
-            description = "Apache Kafka, to compare with: a distribution, or a directory of its jars;"
-                    + " perf/compare.sh --fetch prints one.")
+            description =
+                    "Apache Kafka distribution or jar directory to compare with; perf/compare.sh --fetch prints one.")
     private Optional<Path> kafkaHome = Optional.empty();
 
     @Option(
@@ -53,22 +53,25 @@ public final class AccountCommand implements Callable<Integer> {
             paramLabel = "NAME,...",
             split = ",",
             defaultValue = "produce,replicate,consume",
-            description = "Which of these (default: ${DEFAULT-VALUE}).")
+            description = "Workloads to run (default: ${DEFAULT-VALUE}).")
     private List<String> loads;
 
     @Option(
             names = "--rounds",
             defaultValue = "3",
-            description = "Of each broker, in turn (default: ${DEFAULT-VALUE}).")
+            description = "Rounds per broker, alternating (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
-            description = "Of a load that writes (default: ${DEFAULT-VALUE}).")
+            description = "Duration of a write workload (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--gb", defaultValue = "1", description = "10^9 bytes that are read (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--gb",
+            defaultValue = "1",
+            description = "Data to consume, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
     private double gb;
 
     @Option(
@@ -76,18 +79,17 @@ public final class AccountCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "30",
             description =
-                    "Between the fresh and the warm loads, twice that on three nodes; 0 for no warm ones (default:"
-                            + " ${DEFAULT-VALUE}).")
+                    "Warm-up time, doubled for three nodes; 0 skips the warm measurements (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(
             names = "--batch",
             paramLabel = "BYTES",
             defaultValue = "131072",
-            description = "Largest batch (default: ${DEFAULT-VALUE}).")
+            description = "Maximum batch size (default: ${DEFAULT-VALUE}).")
     private int batchBytes;
 
-    @Option(names = "--heap", defaultValue = "1g", description = "Of each node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--heap", defaultValue = "1g", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
     @Spec
@@ -136,22 +138,24 @@ public final class AccountCommand implements Callable<Integer> {
                 Arrays.stream(Load.values()).anyMatch(load -> load.text().equals(name));
         loads.stream().filter(known.negate()).findFirst().ifPresent(name -> {
             throw new ParameterException(
-                    spec.commandLine(), "--loads are produce, replicate and consume, not '" + name + "'");
+                    spec.commandLine(),
+                    "unknown workload '" + name + "' in --loads; use produce, replicate or consume");
         });
         if (rounds < 1 || seconds < 1 || warmUpSeconds < 0 || batchBytes < 1024 || gb * GB < Work.RECORD_BYTES) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--rounds and --seconds are at least 1, --warm-up 0, --batch 1024, --gb a record of 1,024 bytes");
+                    "--rounds and --seconds must be at least 1, --warm-up at least 0, --batch at least 1024, and"
+                            + " --gb at least one record of 1,024 bytes");
         }
         kafkaHome.filter(home -> !Files.isDirectory(home)).ifPresent(home -> {
-            throw new ParameterException(spec.commandLine(), "--kafka-home is no directory: " + home);
+            throw new ParameterException(spec.commandLine(), "--kafka-home is not a directory: " + home);
         });
         return Arrays.stream(Load.values())
                 .filter(load -> loads.contains(load.text()))
                 .toList();
     }
 
-    /** Else the first node would have it made beside its load. */
+    /** Creates the class data archive now, so that the first node does not create it during a measurement. */
     private static void archiveClasses() throws IOException, InterruptedException {
         if (!"off".equals(System.getenv("BRAID_CDS"))) {
             Commands.run(
@@ -181,7 +185,7 @@ public final class AccountCommand implements Callable<Integer> {
 
     private LocalCluster cluster(String broker, Path data, int nodes) throws IOException, InterruptedException {
         if (broker.equals("kafka")) {
-            // By default it leaves the files of deleted topics alone for a minute, which is after the account.
+            // By default, Kafka removes the files of deleted topics after a minute, when the measurement is over.
             return KafkaNodes.cluster(new KafkaNodes.Setup(
                     kafkaHome.orElseThrow(),
                     data,

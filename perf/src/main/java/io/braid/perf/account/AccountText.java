@@ -8,14 +8,14 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Accounts as tables to read. Stateless. */
+/** Formats CPU breakdowns as tables. Stateless. */
 final class AccountText {
     private static final int PARTS_EXPLAINED = 5;
     private static final int PLACES = 4;
     private static final String LABEL = "%-28s";
     private static final String CELL = "%22s";
 
-    /** Measurements of the same thing. */
+    /** All rounds of one broker in one state. */
     private record Column(String broker, boolean warm, List<Measurement> rounds) {
         String title() {
             return (broker.equals("braid") ? "Braid" : "Kafka") + (warm ? ", warm" : ", fresh");
@@ -46,7 +46,7 @@ final class AccountText {
         return String.format(Locale.ROOT, "%." + decimals + "f", value);
     }
 
-    /** A table for each load, and below it what the heaviest parts of the last column of Braid consist of. */
+    /** Returns one table per workload, each followed by the call sites of Braid's most expensive parts. */
     static String of(List<Measurement> all) {
         return Stream.of(Load.values())
                 .map(load -> all.stream().filter(one -> one.load() == load).toList())
@@ -69,7 +69,7 @@ final class AccountText {
                 .toList();
         StringBuilder text = new StringBuilder(all.get(0).load().text())
                 .append(all.get(0).load().nodes() > 1 ? ", three nodes" : "")
-                .append(": CPU seconds of the brokers for a GB, median (least-most)\n");
+                .append(": broker CPU seconds per GB, median (min-max)\n");
         text.append(String.format(LABEL, ""));
         columns.forEach(column -> text.append(String.format(CELL, column.title())));
         text.append('\n');
@@ -79,19 +79,19 @@ final class AccountText {
         row(text, "all", columns, one -> one.perGb(one.used().account().seconds()), 2);
         row(
                 text,
-                "  of it in the kernel",
+                "  in the kernel",
                 columns,
                 one -> one.perGb(one.used().account().kernelSeconds()),
                 2);
         row(
                 text,
-                "  of it in cold code",
+                "  in cold code",
                 columns,
                 one -> one.perGb(one.used().account().coldSeconds()),
                 2);
         row(
                 text,
-                "kernel's threads, beside it",
+                "kernel threads (additional)",
                 columns,
                 one -> one.perGb(one.used().kernelThreadSeconds()),
                 2);
@@ -114,9 +114,9 @@ final class AccountText {
         text.append('\n');
     }
 
-    /** Where the next gain is: the heaviest parts, how they compare, and which methods cause them. */
+    /** Appends the most expensive parts, their difference from Kafka, and their call sites. */
     private static void explain(StringBuilder text, Column ours, List<Column> columns) {
-        text.append("heaviest parts of ").append(ours.title()).append(":\n");
+        text.append("most expensive parts of ").append(ours.title()).append(":\n");
         Stream.of(Part.values())
                 .sorted(Comparator.comparingDouble((Part part) -> -ours.median(one -> one.perGb(part))))
                 .limit(PARTS_EXPLAINED)
@@ -127,7 +127,9 @@ final class AccountText {
                             .filter(column -> column.warm() == ours.warm()
                                     && !column.broker().equals(ours.broker()))
                             .forEach(kafka -> text.append(String.format(
-                                    Locale.ROOT, ", %+.2f to Kafka's", median - kafka.median(one -> one.perGb(part)))));
+                                    Locale.ROOT,
+                                    ", %+.2f compared with Kafka",
+                                    median - kafka.median(one -> one.perGb(part)))));
                     text.append('\n');
                     places(text, part, ours.rounds().get(ours.rounds().size() - 1));
                 });

@@ -10,10 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the kernel counts: system calls and bytes of processes, and pages that the whole machine allocated. Immutable. What this user may not
- * see is left out.
- *
- * @param counts by name
+ * Kernel counters: system calls and I/O bytes of processes, and page allocations of the whole machine. Counters that
+ * this user cannot read are omitted. Immutable.
  */
 record KernelCounters(Map<String, Long> counts) {
     private static final Map<String, String> OF_A_PROCESS =
@@ -24,7 +22,7 @@ record KernelCounters(Map<String, Long> counts) {
         counts = Map.copyOf(counts);
     }
 
-    /** Since the start of the processes, and of the machine. */
+    /** Reads the current counter values. */
     static KernelCounters of(List<Long> pids) {
         List<String> lines = new ArrayList<>(lines(Path.of("/proc/vmstat")));
         pids.forEach(pid -> lines.addAll(lines(Path.of("/proc", Long.toString(pid), "io"))));
@@ -39,7 +37,7 @@ record KernelCounters(Map<String, Long> counts) {
         }
     }
 
-    /** Adds up lines of /proc/PID/io and /proc/vmstat. */
+    /** Sums lines of /proc/PID/io and /proc/vmstat. */
     static KernelCounters parse(List<String> lines) {
         Map<String, Long> sums = new TreeMap<>();
         for (String line : lines) {
@@ -52,7 +50,7 @@ record KernelCounters(Map<String, Long> counts) {
         return new KernelCounters(sums);
     }
 
-    /** What came since then. */
+    /** Returns the increase since an earlier reading. */
     KernelCounters since(KernelCounters earlier) {
         Map<String, Long> more = new TreeMap<>(counts);
         more.replaceAll((name, count) -> count - earlier.counts.getOrDefault(name, 0L));

@@ -1,6 +1,6 @@
 package io.braid.perf.account;
 
-/** What brokers are made to do. */
+/** The workloads whose CPU cost is measured. */
 enum Load {
     PRODUCE("produce", 1),
     REPLICATE("replicate", 3),
@@ -14,12 +14,12 @@ enum Load {
         this.nodes = nodes;
     }
 
-    /** As on the command line and in result lines. */
+    /** Returns the name used on the command line and in result lines. */
     String text() {
         return text;
     }
 
-    /** How many nodes do it, each with a replica of everything. */
+    /** Returns the number of nodes, which is also the replication factor. */
     int nodes() {
         return nodes;
     }

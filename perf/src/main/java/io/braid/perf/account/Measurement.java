@@ -7,25 +7,24 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The account of one load on one start of a broker. Immutable, but for the account, which nobody changes any more.
+ * The CPU breakdown of one workload in one round. Effectively immutable.
  *
  * @param broker braid or kafka
- * @param warm whether the nodes had worked before
- * @param round from 1 on
- * @param bytes of values
- * @param seconds that the load took, without the deletion behind it
+ * @param warm whether the nodes were warmed up
+ * @param round the round, starting at 1
+ * @param bytes the total size of the record values
+ * @param seconds the duration of the workload, excluding topic deletion
  */
 record Measurement(String broker, Load load, boolean warm, int round, long bytes, double seconds, Window.Used used) {
     private static final int PLACES = 8;
     private static final double MB = 1e6;
     private static final double GB = 1e9;
 
-    /** CPU seconds of the brokers for a GB. */
+    /** Returns the broker CPU seconds per GB for one part. */
     double perGb(Part part) {
         return perGb(used.account().seconds(part));
     }
 
-    /** The same for any number of seconds. */
     double perGb(double cpuSeconds) {
         return cpuSeconds * GB / bytes;
     }

@@ -1,6 +1,6 @@
 package io.braid.perf.account;
 
-/** What a broker's CPU time is for. In the order of the table. */
+/** The categories of broker CPU time, in table order. */
 enum Part {
     RECEIVE("receive"),
     CHECK("check"),
@@ -20,7 +20,7 @@ enum Part {
         this.text = text;
     }
 
-    /** As tables and result lines have it. */
+    /** Returns the name used in tables and result lines. */
     String text() {
         return text;
     }

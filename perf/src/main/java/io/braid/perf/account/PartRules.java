@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Which part a stack belongs to. Compilers and collectors are known by their threads. Else the frames are looked at from the innermost
- * on, and the first one that begins like an entry of the tables decides; if there is none, it is {@link Part#REST}. Stateless.
+ * Classifies stacks by {@link Part}. Compiler and GC threads are recognized by name. For other threads, the innermost
+ * frame that matches a prefix in the tables determines the part; the default is {@link Part#REST}. Stateless.
  */
 final class PartRules {
     private record Rule(Part part, List<String> beginnings) {
@@ -18,9 +18,9 @@ final class PartRules {
     }
 
     /**
-     * A stack's part, and what it was known by.
+     * The classification of a stack.
      *
-     * @param by the frame or thread; the innermost frame where no rule knows one
+     * @param by the matching frame or thread name, or the innermost frame if no rule matches
      */
     record Decision(Part part, String by) {}
 
@@ -30,14 +30,14 @@ final class PartRules {
         return new Rule(part, List.of(beginnings));
     }
 
-    /** Names as /proc has them: 15 characters. */
+    /** Thread names as shown in /proc, truncated to 15 characters. */
     private static final List<Rule> THREADS = List.of(
             rule(Part.JIT, "C1 Comp", "C2 Comp", "Sweeper thread"),
             rule(Part.GC, "GC Thread", "G1 ", "VM Thread", "ZWorker", "ZDriver", "ZDirector", "XWorker", "Shenandoah"));
 
     /**
-     * Functions of Linux. Those that all parts have (allocating a page, copying, switching threads) are not here, so that their callers
-     * decide: a page for a socket is a part of sending.
+     * Linux kernel functions. Functions common to all parts (page allocation, copying, context switches) are omitted so
+     * that their callers determine the part: allocating a page for a socket counts as sending.
      */
     private static final List<Rule> KERNEL = List.of(
             rule(
@@ -114,8 +114,8 @@ final class PartRules {
                     "__arm64_sys_epoll"));
 
     /**
-     * Code outside of the kernel. The last rule ends the search where a broker's own code begins that no rule knows, since what called it,
-     * a thread's loop or the reading of a socket, says nothing about it.
+     * User-space code. The last rule stops the search at unclassified broker code, because its callers (a thread's loop
+     * or a socket read) do not indicate its purpose.
      */
     private static final List<Rule> CODE = List.of(
             rule(
@@ -236,7 +236,6 @@ final class PartRules {
                     "io.netty.handler.",
                     "io.micrometer."));
 
-    /** Of a stack. */
     static Decision decide(SampledStack stack) {
         Optional<Part> byThread = byThread(stack.thread());
         if (byThread.isPresent()) {
@@ -251,7 +250,7 @@ final class PartRules {
         return rest(stack);
     }
 
-    /** What a thread does whatever its stack, if that is known. */
+    /** Returns the part of a thread whose name alone determines it. */
     static Optional<Part> byThread(String thread) {
         return part(THREADS, thread);
     }

@@ -6,12 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a thread was found doing. Immutable.
+ * A sampled stack of one thread. Immutable.
  *
- * @param thread its name
- * @param threadId as the system counts threads; -1 when not known
- * @param frames the innermost first
- * @param samples how often it was found so
+ * @param thread the thread name
+ * @param threadId the operating system's thread id, or -1 if unknown
+ * @param frames the frames, innermost first
+ * @param samples the number of samples with this stack
  */
 record SampledStack(String thread, long threadId, List<Frame> frames, long samples) {
     private static final Pattern THREAD = Pattern.compile("\\[(.*?) ?tid=(\\d+)\\]");
@@ -21,12 +21,12 @@ record SampledStack(String thread, long threadId, List<Frame> frames, long sampl
         frames = List.copyOf(frames);
     }
 
-    /** What kind of code a frame is. */
+    /** The kind of code in a frame. */
     enum Kind {
         KERNEL,
-        /** Of the JVM, or of a library. */
+        /** Code of the JVM or a native library. */
         NATIVE,
-        /** Java, interpreted or compiled by the first compiler only. */
+        /** Interpreted or C1-compiled Java code. */
         COLD,
         COMPILED
     }
@@ -34,19 +34,20 @@ record SampledStack(String thread, long threadId, List<Frame> frames, long sampl
     /**
      * A method or function.
      *
-     * @param name {@code package.Class.method} of Java
+     * @param name for Java, {@code package.Class.method}
      */
     record Frame(String name, Kind kind) {}
 
     /**
-     * Reads a line that async-profiler writes with {@code collapsed,threads,ann}: {@code [thread tid=N];outermost;...;innermost count}.
+     * Parses a line that async-profiler writes with {@code collapsed,threads,ann}: {@code [thread
+     * tid=N];outermost;...;innermost count}.
      *
-     * @throws IllegalArgumentException it is none
+     * @throws IllegalArgumentException if the line is malformed
      */
     static SampledStack parse(String line) {
         int count = line.lastIndexOf(' ');
         if (count < 0) {
-            throw new IllegalArgumentException("not a line of stacks: " + line);
+            throw new IllegalArgumentException("malformed stack sample: " + line);
         }
         String[] names = line.substring(0, count).split(";", -1);
         Matcher thread = THREAD.matcher(names[0]);
@@ -75,12 +76,11 @@ record SampledStack(String thread, long threadId, List<Frame> frames, long sampl
         };
     }
 
-    /** Whether the kernel was at work. */
     boolean inKernel() {
         return !frames.isEmpty() && frames.get(0).kind() == Kind.KERNEL;
     }
 
-    /** Whether it ran Java code that the second compiler has not compiled. */
+    /** Returns whether the thread was running Java code that C2 has not compiled. */
     boolean cold() {
         return !inKernel()
                 && frames.stream()

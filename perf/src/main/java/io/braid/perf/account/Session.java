@@ -11,19 +11,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Loads on one start of the nodes: first while they are fresh, and again when they have worked for a while. Owned by one thread; blocks. */
+/**
+ * Runs the workloads on one cluster, once right after startup and once after a warm-up. Owned by one thread; blocks.
+ */
 final class Session {
     private static final Duration MOST_FOR_DELETION = Duration.ofSeconds(30);
     private static final Duration NOTHING_HAPPENS = Duration.ofSeconds(5);
     private static final long LOOK_MS = 250;
 
     /**
-     * How much is measured.
+     * The size of the workloads.
      *
-     * @param seconds for which records are sent
-     * @param warmUpSeconds between the fresh and the warm loads; twice that on three nodes
-     * @param readBytes that a consumer reads
-     * @param batchBytes largest batch of the producer
+     * @param seconds the duration of a write workload
+     * @param warmUpSeconds the warm-up time, doubled for three nodes
+     * @param readBytes the amount of data to consume
+     * @param batchBytes the producer's maximum batch size
      */
     record Extent(int seconds, int warmUpSeconds, long readBytes, int batchBytes) {}
 
@@ -49,7 +51,7 @@ final class Session {
         this.progress = progress;
     }
 
-    /** Starts the nodes, measures each load twice, and leaves the nodes running. */
+    /** Starts the nodes, measures each workload twice, and leaves the nodes running. */
     List<Measurement> run(List<Load> loads)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         nodes.start();
@@ -92,7 +94,7 @@ final class Session {
             long bytes = load == Load.CONSUME ? work.read() : work.produce(Duration.ofSeconds(extent.seconds()));
             double seconds = (System.nanoTime() - startedNs) / 1e9;
             if (load != Load.CONSUME) {
-                // Whatever is written is deleted one day, so that belongs to its price.
+                // All data is deleted eventually, so deletion is part of the cost of writing.
                 work.delete();
                 awaitDeletion(emptyBytes);
             }
@@ -113,7 +115,7 @@ final class Session {
                 + (warm ? ", warm" : ", fresh");
     }
 
-    /** Returns when nine tenths of what the load took are free again, or nothing is freed any more. */
+    /** Waits until 90% of the workload's disk space is free again, or disk usage stops falling. */
     private void awaitDeletion(long emptyBytes) throws IOException, InterruptedException {
         long full = diskBytes();
         long least = full;

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Samples what the threads of a JVM do, by async-profiler, which it loads into that JVM: one of the same user. With the kernel's
- * frames where the system shows them to this user. Immutable; blocks.
+ * Samples the stacks of another JVM of the same user by loading async-profiler into it. Includes kernel frames if this
+ * user may see them. Immutable; blocks.
  */
 final class StackSampler {
     private static final String SETTINGS = "interval=2ms,threads,ann";
@@ -20,7 +20,7 @@ final class StackSampler {
 
     private final Path directory;
     private final Path library;
-    /** Timers of the threads need no rights, but do not see into the kernel. */
+    /** The profiler event. Per-thread timers (ctimer) need no privileges but do not capture kernel frames. */
     private final String event;
 
     private StackSampler(Path directory, Path library, String event) {
@@ -30,10 +30,10 @@ final class StackSampler {
     }
 
     /**
-     * A sampler.
+     * Extracts the profiler library.
      *
-     * @param directory for its files, which the JVMs must be able to read and write
-     * @throws IOException there is none for this machine
+     * @param directory a directory that the sampled JVMs can read and write
+     * @throws IOException if this platform is not supported
      */
     static StackSampler in(Path directory) throws IOException {
         String arch = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
@@ -41,15 +41,18 @@ final class StackSampler {
         Path library = directory.resolve("libasyncProfiler.so");
         try (InputStream in = StackSampler.class.getResourceAsStream(resource)) {
             if (in == null || !System.getProperty("os.name").equals("Linux")) {
-                throw new IOException("an account needs Linux on x64 or arm64, and not " + System.getProperty("os.name")
-                        + " on " + arch);
+                throw new IOException("the profiler requires Linux on x64 or arm64, but this is "
+                        + System.getProperty("os.name") + " on " + arch);
             }
             Files.copy(in, library);
         }
         return new StackSampler(directory, library, kernelIsShown() ? "cpu" : "ctimer");
     }
 
-    /** Whether the addresses of its functions are, without which no stack in it can be read; else all of them are zero. */
+    /**
+     * Returns whether kernel symbol addresses are visible. If not, they all read as zero and kernel stacks cannot be
+     * resolved.
+     */
     private static boolean kernelIsShown() {
         try (Stream<String> symbols = Files.lines(Path.of("/proc/kallsyms"), StandardCharsets.ISO_8859_1)) {
             return symbols.limit(100).anyMatch(line -> !line.startsWith("0000000000000000"));
@@ -58,23 +61,22 @@ final class StackSampler {
         }
     }
 
-    /** Begins. */
     void start(long pid) throws IOException {
-        // Containers may refuse perf_events though symbols are shown.
+        // A container may deny perf_events even though symbols are visible.
         if (!run(pid, "start,event=" + event + "," + SETTINGS).contains(LOADED)) {
             String answer = run(pid, "start,event=ctimer," + SETTINGS);
             if (!answer.contains(LOADED)) {
-                throw new IOException("the profiler cannot be loaded into process " + pid + ": " + answer.strip());
+                throw new IOException("cannot load the profiler into process " + pid + ": " + answer.strip());
             }
         }
     }
 
-    /** Ends, and returns what was found. */
+    /** Stops sampling and returns the stacks. */
     List<SampledStack> stop(long pid) throws IOException {
         Path file = directory.resolve("stacks-" + pid);
         String answer = run(pid, "stop,file=" + file + ",collapsed,threads,ann");
         if (!Files.exists(file)) {
-            throw new IOException("the profiler wrote nothing: " + answer.strip());
+            throw new IOException("the profiler produced no output: " + answer.strip());
         }
         try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
             return lines.map(SampledStack::parse).toList();

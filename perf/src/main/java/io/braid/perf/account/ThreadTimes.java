@@ -9,15 +9,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * CPU seconds of a process and of its threads, from Linux' /proc, to 10 ms. Immutable.
+ * The CPU time of a process and its threads, read from /proc with a resolution of 10 ms. Immutable.
  *
- * @param threads by the system's number, those that live
- * @param process of all threads, those that ended included
- * @param minorFaults pages that were given to it, or mapped, without reading a disk
+ * @param threads the live threads, by operating system id
+ * @param process the total, including threads that have exited
+ * @param minorFaults the page faults that required no disk read
  */
 record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
     private static final double TICKS_PER_SECOND = 100;
-    // Fields of /proc/PID/stat, counted from the state on, which is the first one behind the name.
+    // Field indexes in /proc/PID/stat, counted from the state field that follows the name.
     private static final int PARENT = 1;
     private static final int MINOR_FAULTS = 7;
     private static final int USER = 11;
@@ -28,9 +28,9 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
     }
 
     /**
-     * Seconds.
+     * User and kernel CPU time in seconds.
      *
-     * @param name of the thread or process, as the system has it: 15 characters
+     * @param name the thread or process name, truncated to 15 characters
      */
     record Times(String name, double user, double kernel) {
         double seconds() {
@@ -46,7 +46,7 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
         }
     }
 
-    /** Since the process started. */
+    /** Reads the CPU time used since the process started. */
     static ThreadTimes of(long pid) throws IOException {
         Path process = Path.of("/proc", Long.toString(pid));
         Map<Long, Times> threads = new HashMap<>();
@@ -55,7 +55,7 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
                 try {
                     threads.put(Long.parseLong(task.getFileName().toString()), times(stat(task)));
                 } catch (IOException e) {
-                    // It ended meanwhile.
+                    // The thread has exited.
                 }
             }
         }
@@ -67,7 +67,7 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
         return Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
     }
 
-    /** Of a line of /proc; a name may have spaces and brackets. */
+    /** Parses a line of /proc/PID/stat. The name may contain spaces and parentheses. */
     static Times times(String stat) {
         String[] fields = fields(stat);
         return new Times(
@@ -76,7 +76,7 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
                 Long.parseLong(fields[KERNEL]) / TICKS_PER_SECOND);
     }
 
-    /** The process that started this one, as a line of /proc has it. */
+    /** Returns the parent process id from a line of /proc/PID/stat. */
     static String parent(String stat) {
         return fields(stat)[PARENT];
     }
@@ -85,7 +85,7 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     }
 
-    /** What was used since then. */
+    /** Returns the increase since an earlier reading. */
     ThreadTimes since(ThreadTimes earlier) {
         Map<Long, Times> used = new HashMap<>();
         threads.forEach((id, now) -> {
@@ -95,7 +95,7 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
         return new ThreadTimes(used, process.minus(earlier.process), minorFaults - earlier.minorFaults);
     }
 
-    /** Of threads that ended since, which are in the process's times only. */
+    /** Returns the CPU time of exited threads, which appears only in the process total. */
     Times ended() {
         double user = threads.values().stream().mapToDouble(Times::user).sum();
         double kernel = threads.values().stream().mapToDouble(Times::kernel).sum();

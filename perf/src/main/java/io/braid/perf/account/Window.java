@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The time between two moments, in which processes are watched. Owned by one thread; blocks. */
+/** An interval during which processes are sampled. Owned by one thread; blocks. */
 final class Window {
     private static final String KERNEL_THREADS = "2";
 
@@ -33,18 +33,17 @@ final class Window {
         countersBefore = KernelCounters.of(pids);
     }
 
-    /** Begins now. */
     static Window begin(List<Long> pids, StackSampler sampler) throws IOException {
         return new Window(pids, sampler);
     }
 
     /**
-     * What was used.
+     * The resources used during the interval.
      *
-     * @param account of the processes
-     * @param usage of this process and of the machine beside them
-     * @param kernelThreadSeconds of CPU that the kernel's own threads used: for whatever is written on this machine
-     * @param counters of the processes and the machine
+     * @param account the CPU breakdown of the sampled processes
+     * @param usage the usage of this process and the machine
+     * @param kernelThreadSeconds the CPU time of kernel threads, which serve all writes on this machine
+     * @param counters the kernel counters of the processes and the machine
      */
     record Used(Account account, UsageWindow.Usage usage, double kernelThreadSeconds, KernelCounters counters) {}
 
@@ -63,7 +62,7 @@ final class Window {
         return new Used(account, all, Math.max(0, kernelThreads), counters);
     }
 
-    /** Write-back that no process waits for is done by them. */
+    /** Returns the CPU time of kernel threads, which perform background write-back. */
     private static double kernelThreadSeconds() throws IOException {
         double sum = 0;
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
@@ -75,7 +74,7 @@ final class Window {
                         sum += times.user() + times.kernel();
                     }
                 } catch (IOException e) {
-                    // It ended meanwhile.
+                    // The process has exited.
                 }
             }
         }

@@ -19,8 +19,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * One topic of records of 1 KB that brokers take, and give, by kafka-clients with acks=all. Owned by one thread; blocks. Whatever fails is
- * a KafkaException.
+ * Produces and consumes 1 KB records on one topic, using kafka-clients with acks=all. Failures are thrown as
+ * KafkaException. Owned by one thread; blocks.
  */
 final class Work implements AutoCloseable {
     static final int RECORD_BYTES = 1024;
@@ -41,7 +41,7 @@ final class Work implements AutoCloseable {
         this.admin = admin;
     }
 
-    /** A new topic that takes records. */
+    /** Creates a topic and waits until it accepts writes. */
     static Work on(String bootstrap, int replicas, int batchBytes)
             throws ExecutionException, InterruptedException, TimeoutException {
         LoadTopics topics = new LoadTopics(
@@ -59,15 +59,15 @@ final class Work implements AutoCloseable {
     }
 
     /**
-     * Sends as fast as one producer can, until all is acknowledged.
+     * Produces at full speed for the given time and waits for all acknowledgments.
      *
-     * @return bytes of values
+     * @return the total size of the values
      */
     long produce(Duration time) {
         return produce(time.toNanos(), Long.MAX_VALUE);
     }
 
-    /** The same, so many bytes. */
+    /** Produces the given number of bytes at full speed. */
     long produce(long bytes) {
         return produce(Long.MAX_VALUE, bytes);
     }
@@ -82,7 +82,7 @@ final class Work implements AutoCloseable {
         };
         long records = 0;
         try (LoadProducer producer = ClientKind.KAFKA.producer(settings())) {
-            producer.partitionCount(topics.topic(0)); // learning the topic takes none of the time
+            producer.partitionCount(topics.topic(0)); // Fetch the metadata before timing starts.
             long startedNs = System.nanoTime();
             while (records * RECORD_BYTES < mostBytes
                     && System.nanoTime() - startedNs < mostNs
@@ -94,7 +94,7 @@ final class Work implements AutoCloseable {
             producer.flush();
         }
         if (failed.get() != null) {
-            throw new KafkaException("a record failed", failed.get());
+            throw new KafkaException("failed to send a record", failed.get());
         }
         return records * RECORD_BYTES;
     }
@@ -115,9 +115,9 @@ final class Work implements AutoCloseable {
     }
 
     /**
-     * Reads all that was produced, and looks whether it is that.
+     * Consumes and verifies all produced records.
      *
-     * @return bytes of values
+     * @return the total size of the values
      */
     long read() {
         ReceivedSequences check = new ReceivedSequences();
@@ -136,7 +136,7 @@ final class Work implements AutoCloseable {
             }
         }
         if (!check.problem(sent).isEmpty()) {
-            throw new KafkaException("what was read is wrong: " + check.problem(sent));
+            throw new KafkaException("verification failed: " + check.problem(sent));
         }
         return sent * RECORD_BYTES;
     }

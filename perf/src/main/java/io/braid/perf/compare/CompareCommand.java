@@ -19,29 +19,40 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf compare}: both brokers, all loads, a report. {@code perf/compare.sh} fetches Apache Kafka and calls it. */
+/**
+ * {@code braid perf compare}: runs all workloads on both brokers and writes a report. {@code perf/compare.sh} downloads
+ * Apache Kafka and calls this command.
+ */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Runs Braid and Apache Kafka in turn on this machine, adds result lines to OUT/raw.jsonl, and makes the"
-                        + " report. What that file has already is not measured again. Needs an idle machine.")
+        description = "Benchmark Braid and Apache Kafka in turn on this machine. Appends result lines to"
+                + " OUT/raw.jsonl, skipping workloads that it already contains, and writes a report. Requires"
+                + " an idle machine.")
 public final class CompareCommand implements Callable<Integer> {
 
-    @Option(names = "--kafka-home", paramLabel = "DIR", required = true, description = "Jars of Apache Kafka.")
+    @Option(
+            names = "--kafka-home",
+            paramLabel = "DIR",
+            required = true,
+            description = "Directory with the Apache Kafka jars.")
     private Path kafkaHome;
 
-    @Option(names = "--quick", description = "A quarter of an hour instead of two hours.")
+    @Option(names = "--quick", description = "Run for 15 minutes instead of two hours.")
     private boolean quick;
 
-    @Option(names = "--tiny", description = "A few minutes, and no figure means anything: to see that it works.")
+    @Option(names = "--tiny", description = "Run a smoke test of a few minutes; the results are meaningless.")
     private boolean tiny;
 
-    @Option(names = "--only", paramLabel = "WORKLOAD,...", split = ",", description = "Only these; --list names them.")
+    @Option(
+            names = "--only",
+            paramLabel = "WORKLOAD,...",
+            split = ",",
+            description = "Run only these workloads; see --list.")
     private Set<String> only = Set.of();
 
-    @Option(names = "--list", description = "Names the workloads and their commands, and does nothing.")
+    @Option(names = "--list", description = "List the workloads and their commands, and exit.")
     private boolean list;
 
     @Option(
@@ -49,22 +60,25 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "NAME,...",
             split = ",",
             defaultValue = "braid,kafka",
-            description = "In this order (default: ${DEFAULT-VALUE}).")
+            description = "Brokers to run, in order (default: ${DEFAULT-VALUE}).")
     private List<String> brokers;
 
-    @Option(names = "--heap", defaultValue = "1g", description = "Of each node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--heap", defaultValue = "1g", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
-    @Option(names = "--client-heap", defaultValue = "2g", description = "Of each load (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--client-heap",
+            defaultValue = "2g",
+            description = "Heap size of the load generator (default: ${DEFAULT-VALUE}).")
     private String clientHeap;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Default: docs/performance and the day, in the source tree.")
+            description = "Output directory (default: docs/performance/DATE in the source tree).")
     private Optional<Path> out = Optional.empty();
 
-    @Option(names = "--page", paramLabel = "FILE", description = "Writes the report there too.")
+    @Option(names = "--page", paramLabel = "FILE", description = "Also write the report to this file.")
     private Optional<Path> page = Optional.empty();
 
     @Spec
@@ -117,13 +131,13 @@ public final class CompareCommand implements Callable<Integer> {
                 .map(Workload::name)
                 .collect(Collectors.toSet());
         only.stream().filter(name -> !names.contains(name)).findFirst().ifPresent(name -> {
-            throw new ParameterException(spec.commandLine(), "no workload '" + name + "'; --list names them");
+            throw new ParameterException(spec.commandLine(), "unknown workload '" + name + "'; see --list");
         });
         brokers.stream()
                 .filter(name -> !Workload.BOTH.contains(name))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new ParameterException(spec.commandLine(), "--brokers are braid and kafka");
+                    throw new ParameterException(spec.commandLine(), "--brokers accepts only braid and kafka");
                 });
     }
 

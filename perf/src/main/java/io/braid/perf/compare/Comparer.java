@@ -23,21 +23,21 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Runs the workloads: for each session and round one broker after the other, never both at once, and adds their lines to a file. Owned by
- * one thread.
+ * Runs the workloads and appends their result lines to a file. In each session and round, the brokers run one after the
+ * other. Owned by one thread.
  */
 final class Comparer {
     private static final long MS = 1_000_000;
 
     /**
-     * With what.
+     * The settings of a comparison.
      *
-     * @param braid bin/braid
-     * @param kafkaHome jars of Apache Kafka
-     * @param heap of each node
-     * @param quick whether the report is to say that it was a quick run
-     * @param patience that is had with a machine that does other things
-     * @param brokers which of the two
+     * @param braid the path of bin/braid
+     * @param kafkaHome the directory with the Apache Kafka jars
+     * @param heap the heap size per node
+     * @param quick whether to mark the results as a quick run
+     * @param patience the maximum wait for the machine to become idle
+     * @param brokers the brokers to run
      */
     record Setup(Path braid, Path kafkaHome, String heap, boolean quick, Duration patience, List<String> brokers) {}
 
@@ -54,10 +54,9 @@ final class Comparer {
     }
 
     /**
-     * Does what is not done yet.
+     * Runs the selected workloads that have not completed yet.
      *
-     * @param wanted which workloads
-     * @return how many failed
+     * @return the number of failed workloads
      */
     int run(List<Session> sessions, Predicate<Workload> wanted) throws IOException, InterruptedException {
         int failed = 0;
@@ -125,10 +124,10 @@ final class Comparer {
                         new BraidNodes.Setup(setup.braid(), directory, session.nodes(), setup.heap(), tls));
     }
 
-    /** The start of a single node is measured itself, once a round. */
+    /** Starts the nodes. Once per round, also records the startup time of a single node. */
     private void start(Session session, LocalCluster nodes, String broker, int round)
             throws IOException, InterruptedException {
-        Workload start = Workload.both("start", "start of a node on an empty directory", session.rounds(), "start");
+        Workload start = Workload.both("start", "node startup with an empty data directory", session.rounds(), "start");
         Quiet.await(List.of(), setup.patience());
         long startedNs = System.nanoTime();
         nodes.start();
@@ -182,7 +181,7 @@ final class Comparer {
         return all;
     }
 
-    /** @return 1 when it failed, else 0 */
+    /** Runs one workload and returns 1 if it failed, or 0 otherwise. */
     private int one(Workload workload, String broker, int round, List<Long> pids, List<String> arguments)
             throws IOException, InterruptedException {
         double before = Quiet.await(pids, setup.patience());
@@ -202,7 +201,7 @@ final class Comparer {
             raw.addDone(workload, broker, round, lines);
             return 0;
         }
-        String problem = outcome.problem().isEmpty() ? "it printed no result" : outcome.problem();
+        String problem = outcome.problem().isEmpty() ? "the command printed no result" : outcome.problem();
         say(workload.name() + " failed: " + problem);
         raw.add(List.of(new ResultLine("failed")
                 .put("case", workload.name())
@@ -214,7 +213,7 @@ final class Comparer {
         return 1;
     }
 
-    /** Both clients' lines are of the same case. */
+    /** Returns the case name, which is the same for both client libraries. */
     private static String caseOf(Workload workload) {
         return workload.name().replace("-own-client", "");
     }

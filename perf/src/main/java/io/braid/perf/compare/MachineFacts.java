@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the machine is, for the report. Files of /proc/sys are read by lines: they give all they have to the first read, which a read for
- * one byte would waste. Stateless; blocks.
+ * Describes the machine for the report. Files in /proc/sys are read by line, because they return their contents only to
+ * the first read, which a single-byte read would waste. Stateless; blocks.
  */
 final class MachineFacts {
     private static final Duration QUICK = Duration.ofSeconds(20);
@@ -20,10 +20,10 @@ final class MachineFacts {
     private MachineFacts() {}
 
     /**
-     * The line about it.
+     * Returns the result line that describes the machine.
      *
-     * @param root of the source tree, for the commit
-     * @param data directory in which the nodes work, for its file system
+     * @param root the source tree, to identify the commit
+     * @param data the nodes' working directory, to identify its file system
      */
     static ResultLine line(Path root, Path data) throws IOException, InterruptedException {
         ResultLine line = new ResultLine("machine")

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until a machine has nothing else to do. Stateless; blocks. */
+/** Waits until the machine is idle. Stateless; blocks. */
 final class Quiet {
     private static final long LOOK_MS = 1_500;
     private static final double QUIET_PERCENT = 15;
@@ -13,10 +13,10 @@ final class Quiet {
     private Quiet() {}
 
     /**
-     * Returns when what runs beside the nodes uses less than 15 % of a core, or the limit has passed.
+     * Waits until other processes use less than 15% of a core, or the timeout expires.
      *
-     * @param nodes whose own work does not count: it is theirs
-     * @return percent of a core that was used at the last look
+     * @param nodes the processes whose CPU usage is ignored
+     * @return the last measured usage, in percent of a core
      */
     static double await(List<Long> nodes, Duration limit) throws InterruptedException {
         long deadlineNs = System.nanoTime() + limit.toNanos();

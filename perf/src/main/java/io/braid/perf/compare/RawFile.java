@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The file that result lines are added to. A workload's lines are added together with one that says that it is done, so that another run
- * goes on where this one ended. Owned by one thread.
+ * The file of result lines. A workload's lines are appended together with a completion marker, so that a later run can
+ * resume. Owned by one thread.
  */
 final class RawFile {
     private static final String DONE = "done";
@@ -23,7 +23,7 @@ final class RawFile {
     private final Set<String> done = new HashSet<>();
     private boolean machineKnown;
 
-    /** Opens a file, which need not be there; a last line without its end, of a run that was killed, is cut off. */
+    /** Opens the file, which need not exist. Truncates an incomplete last line left by a killed run. */
     RawFile(Path file) throws IOException {
         this.file = file;
         Files.createDirectories(file.toAbsolutePath().getParent());
@@ -56,7 +56,7 @@ final class RawFile {
         return done.contains(key(workload.name(), broker, round));
     }
 
-    /** Adds the lines of a workload and that it is done, at once. */
+    /** Appends a workload's lines and its completion marker in one write. */
     void addDone(Workload workload, String broker, int round, List<ResultLine> lines) throws IOException {
         ResultLine end = new ResultLine(DONE)
                 .put("case", workload.name())
@@ -67,7 +67,7 @@ final class RawFile {
         done.add(key(workload.name(), broker, round));
     }
 
-    /** Adds lines that belong to no workload, or to one that failed and is to be tried again. */
+    /** Appends lines without a completion marker: general information, or a failure to be retried. */
     void add(List<ResultLine> lines) throws IOException {
         Files.writeString(
                 file,

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Workloads that one start of the nodes serves, after one warming up. Immutable.
+ * Workloads that share one cluster and one warm-up. Immutable.
  *
- * @param name for people
- * @param nodes to start; 0 when the commands start their own
- * @param tls whether clients talk to the nodes by TLS 1.3
- * @param kafkaSettings of nodes of Apache Kafka, beyond those that any has
- * @param warmUp commands whose figures do not count
+ * @param name the display name
+ * @param nodes the number of nodes to start, or 0 if the commands start their own
+ * @param tls whether clients connect with TLS 1.3
+ * @param kafkaSettings additional settings for Apache Kafka nodes
+ * @param warmUp the commands whose results are discarded
  */
 record Session(
         String name,

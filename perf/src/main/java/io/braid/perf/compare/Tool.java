@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs {@code braid perf} as a process of its own, so that each load has a compiler that has seen no other. Stateless; blocks. */
+/** Runs {@code braid perf} in a separate process, so that workloads do not share JIT profiles. Stateless; blocks. */
 final class Tool {
     private static final Duration LIMIT = Duration.ofMinutes(40);
 
@@ -22,10 +22,10 @@ final class Tool {
     private final PrintWriter progress;
 
     /**
-     * A tool.
+     * Creates a runner.
      *
-     * @param heap of the process
-     * @param progress takes what it writes beside its result lines
+     * @param heap the heap size of the process
+     * @param progress receives the standard error of the process
      */
     Tool(Path braid, String heap, PrintWriter progress) {
         this.braid = braid;
@@ -34,21 +34,21 @@ final class Tool {
     }
 
     /**
-     * How it ended.
+     * The outcome of a run.
      *
-     * @param lines its result lines
-     * @param problem empty when it ended well
+     * @param lines the result lines
+     * @param problem the error, or an empty string on success
      */
     record Outcome(List<Map<String, Object>> lines, String problem) {}
 
-    /** Waits for its end; kills it after forty minutes. */
+    /** Runs a command to completion, killing it after 40 minutes. */
     Outcome run(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(braid.toString(), "perf"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("BRAID_BUILD", "off");
         builder.environment().put("BRAID_HEAP", heap);
-        builder.environment().remove("BRAID_CLIENT_CONFIG"); // it is for other brokers than these
+        builder.environment().remove("BRAID_CLIENT_CONFIG"); // The file is meant for a different cluster.
         Process process = builder.start();
         Thread hook = new Thread(process::destroy);
         Runtime.getRuntime().addShutdownHook(hook);
@@ -73,7 +73,8 @@ final class Tool {
             reader.join();
             killer.interrupt();
             String last = errors.isEmpty() ? "nothing" : errors.get(errors.size() - 1);
-            return new Outcome(lines, status == 0 ? "" : "it ended with status " + status + ", saying last: " + last);
+            return new Outcome(
+                    lines, status == 0 ? "" : "the command exited with status " + status + "; last output: " + last);
         } finally {
             Runtime.getRuntime().removeShutdownHook(hook);
             process.destroyForcibly();
@@ -86,7 +87,7 @@ final class Tool {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {
-            // it ended
+            // The process has exited.
         }
     }
 

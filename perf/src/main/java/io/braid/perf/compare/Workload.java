@@ -3,13 +3,13 @@ package io.braid.perf.compare;
 import java.util.List;
 
 /**
- * One command whose figures are compared. Immutable.
+ * A command whose results are compared. Immutable.
  *
- * @param name short, without spaces, the same from run to run: by it a run goes on where another ended
- * @param title for people
- * @param brokers braid, kafka or both, in this order
- * @param rounds how often each broker does it, at most
- * @param arguments of {@code braid perf}, without those that name the nodes
+ * @param name a stable identifier without spaces, used to resume a run
+ * @param title the display name
+ * @param brokers braid, kafka or both, in order
+ * @param rounds the maximum number of rounds per broker
+ * @param arguments the arguments of {@code braid perf}, except those that identify the nodes
  */
 record Workload(String name, String title, List<String> brokers, int rounds, List<String> arguments) {
     static final String BRAID = "braid";
@@ -21,17 +21,15 @@ record Workload(String name, String title, List<String> brokers, int rounds, Lis
         arguments = List.copyOf(arguments);
     }
 
-    /** One for both brokers. */
     static Workload both(String name, String title, int rounds, String... arguments) {
         return new Workload(name, title, BOTH, rounds, List.of(arguments));
     }
 
-    /** One that only Braid is asked to do. */
     static Workload braidOnly(String name, String title, int rounds, String... arguments) {
         return new Workload(name, title, List.of(BRAID), rounds, List.of(arguments));
     }
 
-    /** What a reader types to do it again. */
+    /** Returns the command line that reproduces the workload. */
     String command() {
         return "bin/braid perf " + String.join(" ", arguments);
     }

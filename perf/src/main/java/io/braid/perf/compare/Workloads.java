@@ -7,20 +7,20 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the comparison measures. Pure. */
+/** Defines the workloads of the comparison. Pure. */
 final class Workloads {
     /**
-     * Without it the sparse 10 MB index files of Apache Kafka make pages of zeros on disks with much read-ahead, and 10,000 partitions
-     * thrash: smaller ones are kinder to it.
+     * Smaller index files for Apache Kafka. On disks with a large read-ahead, its sparse 10 MB index files fill the
+     * page cache with zeros, and 10,000 partitions cause thrashing.
      */
     private static final Map<String, String> KIND_TO_KAFKA = Map.of("log.index.size.max.bytes", "65536");
 
-    /** Among the arguments of a workload, stands for the directory that has the files of its nodes. */
+    /** A placeholder in workload arguments for the nodes' data directory. */
     static final String DATA = "DIR";
 
     private static final int SPREAD_TOPIC = 1_000;
 
-    /** For a step of Apache Kafka's series, whose last one does not end where a node may open few files. */
+    /** The timeout of a step in Apache Kafka's series. The last step never finishes if the open file limit is low. */
     private static final String LIMIT = " --limit 180";
 
     private static final String KAFKA_CLIENTS = "kafka";
@@ -32,7 +32,7 @@ final class Workloads {
         this.extent = extent;
     }
 
-    /** In the order in which they run. */
+    /** Returns the sessions in execution order. */
     List<Session> sessions() {
         return List.of(
                 fresh(produce("produce-128k", 128, 1, KAFKA_CLIENTS)),
@@ -45,7 +45,7 @@ final class Workloads {
                 failover());
     }
 
-    /** The first load of a node that has just started, by a client that has just started too: nothing is compiled yet. */
+    /** Returns a session that runs a workload without warming up either the node or the client. */
     private Session fresh(Workload warm) {
         List<String> arguments = new ArrayList<>(warm.arguments());
         arguments.set(arguments.indexOf("--warm-up") + 1, "0");
@@ -57,7 +57,7 @@ final class Workloads {
                 List.of(),
                 List.of(new Workload(
                         "fresh-" + warm.name(),
-                        "the first load of a fresh node: " + warm.title(),
+                        "no warm-up: " + warm.title(),
                         warm.brokers(),
                         warm.rounds(),
                         arguments)));
@@ -74,19 +74,19 @@ final class Workloads {
         all.add(endToEnd(BRAIDS_CLIENT));
         all.add(Workload.both(
                 "hot-partition",
-                "20 consumers follow one partition, 1 KB records, " + number(extent.rate() / 100) + "/s",
+                "20 consumers tail one partition, 1 KB records, " + number(extent.rate() / 100) + "/s",
                 extent.rounds(),
                 concat("end-to-end --partitions 1 --consumers 20 --rate " + extent.rate() / 100, times())));
         all.add(Workload.both(
                 "catch-up",
-                "a consumer reads from the disk, beside a client that writes 1 MB/s",
+                "a consumer reads from disk while a producer writes 1 MB/s",
                 extent.rounds(),
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
         all.add(messaging(100));
         all.add(messaging(1_000));
         all.add(Workload.both(
                 "groups-commits",
-                "20 groups that commit 10 offsets each, one commit after the other",
+                "20 groups commit 10 offsets each, synchronously",
                 extent.rounds(),
                 concat("groups commits", times())));
         all.add(Workload.both(
@@ -102,14 +102,14 @@ final class Workloads {
         transactions(all);
         all.add(Workload.both(
                 "tenants",
-                "a tenant that writes 1 MB/s, alone and beside one that writes without bounds against 5 MB/s",
+                "a tenant writes 1 MB/s, alone and while another saturates a 5 MB/s quota",
                 extent.rounds(),
                 concat("tenants --quota 5000000 --rate 1000 --partitions 16", times())));
         spread(all);
         return new Session("one node", 1, false, KIND_TO_KAFKA, warmUp(1), all);
     }
 
-    /** The same loads by TLS 1.3, with the same certificate for both brokers. */
+    /** Returns the TLS 1.3 session. Both brokers use the same certificate. */
     private Session tls() {
         List<Workload> all = Stream.of(
                         produce("produce-128k", 128, 1, KAFKA_CLIENTS),
@@ -125,8 +125,8 @@ final class Workloads {
                 .collect(Collectors.toList());
         all.add(Workload.both(
                 "tls-connections",
-                "TLS 1.3: a client that writes 1 MB/s, before and while " + number(extent.connections())
-                        + " connections are opened at once",
+                "TLS 1.3: a producer writes 1 MB/s, before and while " + number(extent.connections())
+                        + " connections open concurrently",
                 1,
                 concat("connections --connections " + extent.connections() + " --rate 1000 --partitions 16", times())));
         return new Session("one node with TLS", 1, true, KIND_TO_KAFKA, warmUp(1), all);
@@ -163,7 +163,7 @@ final class Workloads {
                         words("partitions --counts " + extent.kafkaPartitions() + LIMIT)));
     }
 
-    /** The OpenMessaging benchmark's 1m-topic-1kb: very many topics of one partition, 1 KB records. */
+    /** Returns the OpenMessaging benchmark's 1m-topic-1kb workload: many single-partition topics with 1 KB records. */
     private Session topics() {
         String title = "topics of one partition, 1 KB records (OpenMessaging benchmark, 1m-topic-1kb)";
         return own(
@@ -237,8 +237,9 @@ final class Workloads {
     }
 
     /**
-     * The OpenMessaging benchmark's 1-topic-100-partitions-1kb (one producer, one consumer, 50,000 records a second), and the same with
-     * 1,000 partitions: its own workload of that shape asks 100 producers for 250,000 a second.
+     * Returns the OpenMessaging benchmark's 1-topic-100-partitions-1kb workload (one producer, one consumer, 50,000
+     * records per second) with the given partition count. The benchmark's own 1,000-partition workload needs 100
+     * producers and 250,000 records per second.
      */
     private Workload messaging(int partitions) {
         return Workload.both(
@@ -253,12 +254,12 @@ final class Workloads {
         int wide = Math.min(10_000, extent.partitions());
         all.add(Workload.both(
                 "transactions-small",
-                "transactions of 10 records in 3 partitions, one after the other",
+                "sequential transactions of 10 records in 3 partitions",
                 extent.rounds(),
                 concat("transactions ends --records 10 --partitions 3", times())));
         all.add(Workload.both(
                 "transactions-wide",
-                "transactions of a record in each of " + number(wide) + " partitions, until all have ended",
+                "transactions of one record in each of " + number(wide) + " partitions, until all markers are written",
                 extent.rounds(),
                 concat("transactions ends --await-end --records " + wide + " --partitions " + wide, times())));
         for (int everyMs : new int[] {0, 100}) {
@@ -272,12 +273,15 @@ final class Workloads {
         }
         all.add(Workload.both(
                 "transactions-ids",
-                number(wide * 10) + " transactional ids at rest",
+                number(wide * 10) + " idle transactional ids",
                 1,
                 words("transactions ids --ids " + wide * 10).toArray(new String[0])));
     }
 
-    /** kafka-clients stop at 100,000 partitions: at 1,000,000 they send a few records a second, after minutes. */
+    /**
+     * Adds the spread workloads. kafka-clients runs only up to 100,000 partitions: at 1,000,000, it takes minutes to
+     * start and then sends a few records per second.
+     */
     private void spread(List<Workload> all) {
         for (String client : List.of(KAFKA_CLIENTS, BRAIDS_CLIENT)) {
             for (int partitions : new int[] {100, 1_000, 10_000}) {
@@ -305,7 +309,10 @@ final class Workloads {
                 spreadName(partitions, client), spreadTitle(partitions), 1, spread(partitions, client));
     }
 
-    /** Each library with the batches and the buffer that it has by default: kafka-clients sets a batch aside for each partition in use. */
+    /**
+     * Uses each library's default batch and buffer sizes, because kafka-clients allocates a full batch for each active
+     * partition.
+     */
     private String[] spread(int partitions, String client) {
         String memory = client.equals(KAFKA_CLIENTS) ? " --batch 16384 --buffer 33554432" : "";
         return concat(
@@ -322,7 +329,7 @@ final class Workloads {
     }
 
     private static String spreadTitle(int partitions) {
-        return "1 KB records to random ones of " + number(partitions) + " partitions";
+        return "1 KB records spread randomly over " + number(partitions) + " partitions";
     }
 
     private List<List<String>> warmUp(int replicas) {

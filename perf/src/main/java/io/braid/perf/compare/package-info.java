@@ -1,6 +1,6 @@
 /**
- * The comparison of Braid with Apache Kafka: which loads, on which nodes, how often and in which order, run one after the other by the
- * other tools of {@code braid perf}, each in a process of its own. Begin with {@link io.braid.perf.compare.CompareCommand}; what is
- * measured is in {@link io.braid.perf.compare.Workloads}. One thread.
+ * Benchmarks Braid against Apache Kafka by running the other {@code braid perf} commands one after the other, each in a
+ * separate process. Start with {@link io.braid.perf.compare.CompareCommand}; {@link io.braid.perf.compare.Workloads}
+ * defines the workloads. Single-threaded.
  */
 package io.braid.perf.compare;

@@ -24,37 +24,39 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf fill}: a node of its own, very many partitions with data, and what they cost. */
+/** {@code braid perf fill}: fills the partitions of one large topic and verifies every record across restarts. */
 @Command(
         name = "fill",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Starts a node, writes to every partition of a topic, measures, reads every record back and checks it,"
-                        + " restarts the node, kills it, starts it again, and reads again. Prints a JSON object for each"
-                        + " step; exits with 1 when a record is wrong or missing. The node's heap: BRAID_HEAP.")
+        description = "Start a node, write to every partition of one topic, and verify all records after the write,"
+                + " a clean restart and kill -9. Prints one JSON line per step; exits with 1 if a record is"
+                + " corrupt or missing. BRAID_HEAP sets the node's heap size.")
 public final class FillCommand implements Callable<Integer> {
     private static final int NODE = 1;
 
-    @Option(names = "--data", paramLabel = "DIR", required = true, description = "An empty directory for the node.")
+    @Option(names = "--data", paramLabel = "DIR", required = true, description = "Empty data directory for the node.")
     private Path data;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the node.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Node configuration; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(names = "--partitions", defaultValue = "1000000", description = "Of the topic. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--partitions",
+            defaultValue = "1000000",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
-    @Option(names = "--rounds", defaultValue = "1", description = "Records in each. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", defaultValue = "1", description = "Records per partition (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--record-bytes", defaultValue = "1024", description = "Of a value. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--record-bytes", defaultValue = "1024", description = "Value size (default: ${DEFAULT-VALUE}).")
     private int recordBytes;
 
     @Option(
             names = "--batch-partitions",
             defaultValue = "1000",
-            description = "Partitions, a batch each, in a request. Default: ${DEFAULT-VALUE}.")
+            description = "Partitions per request, one batch each (default: ${DEFAULT-VALUE}).")
     private int partitionsPerRequest;
 
     @Option(names = "--connections", defaultValue = "2", description = "Default: ${DEFAULT-VALUE}.")
@@ -63,7 +65,7 @@ public final class FillCommand implements Callable<Integer> {
     @Option(
             names = "--in-flight",
             defaultValue = "4",
-            description = "Requests a connection. Default: ${DEFAULT-VALUE}.")
+            description = "In-flight requests per connection (default: ${DEFAULT-VALUE}).")
     private int inFlight;
 
     @Option(
@@ -71,13 +73,16 @@ public final class FillCommand implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "A producer for each partition. Default: ${DEFAULT-VALUE}.")
+            description = "Use an idempotent producer id per partition (default: ${DEFAULT-VALUE}).")
     private boolean idempotent;
 
-    @Option(names = "--no-restarts", description = "Fill, measure and read only.")
+    @Option(names = "--no-restarts", description = "Skip the restarts.")
     private boolean noRestarts;
 
-    @Option(names = "--few", paramLabel = "N", description = "First the same number of records over N partitions only.")
+    @Option(
+            names = "--few",
+            paramLabel = "N",
+            description = "As a baseline, first write the same number of records to N partitions.")
     private Optional<Integer> few = Optional.empty();
 
     @Spec

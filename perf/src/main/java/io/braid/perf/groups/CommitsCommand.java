@@ -22,34 +22,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf groups commits}: how many commits a second, and how long each takes. */
+/** {@code braid perf groups commits}: measures offset commit throughput and latency. */
 @Command(
         name = "commits",
         mixinStandardHelpOptions = true,
-        description =
-                "Commits offsets in many groups at once, and prints commits a second and percentiles of how long they"
-                        + " took.")
+        description = "Commit offsets in many groups concurrently and report throughput and latency percentiles.")
 final class CommitsCommand implements Callable<Integer> {
 
     @Mixin
     private BrokerOptions options;
 
-    @Option(names = "--groups", defaultValue = "20", description = "Groups that commit at once. Default: 20.")
+    @Option(names = "--groups", defaultValue = "20", description = "Concurrent groups (default: ${DEFAULT-VALUE}).")
     private int groups;
 
-    @Option(names = "--partitions", defaultValue = "10", description = "Offsets in a commit. Default: 10.")
+    @Option(
+            names = "--partitions",
+            defaultValue = "10",
+            description = "Offsets per commit (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
             names = "--rate",
             defaultValue = "0",
-            description = "Commits a second of all groups together. Default: 0, as many as are answered.")
+            description = "Total commits per second; 0 means unlimited (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "5", description = "Not counted. Default: 5.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Counted. Default: 20.")
+    @Option(names = "--seconds", defaultValue = "20", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Spec
@@ -58,7 +63,7 @@ final class CommitsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (groups < 1 || partitions < 1 || rate < 0 || warmUpSeconds < 0 || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "the numbers must be positive");
+            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
         }
         String run = Long.toString(System.nanoTime(), 36);
         String topic = "commits-" + run;
@@ -90,7 +95,7 @@ final class CommitsCommand implements Callable<Integer> {
         }
     }
 
-    /** @return how many commits failed */
+    /** Runs the groups and returns the number of failed commits. */
     private long commit(Properties client, String run, String topic, LatencyRecorder took) throws Exception {
         long nowNs = System.nanoTime();
         long countFromNs = nowNs + TimeUnit.SECONDS.toNanos(warmUpSeconds);

@@ -14,15 +14,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * One group that commits: the offsets of its partitions, one commit after the other, each awaited. It has assigned its
- * partitions itself, so that what is measured is commits and nothing else. Owned by its thread.
+ * Commits the offsets of one group synchronously in a loop. Uses manual assignment, so that only commits are measured.
+ * Owned by its thread.
  */
 final class Committer implements Callable<Long> {
     /**
-     * When it is to happen; all in the time of {@link System#nanoTime}.
+     * The commit schedule, in {@link System#nanoTime} time.
      *
-     * @param countFromNs commits that begin before warm up
-     * @param intervalNs between the beginnings of commits; 0 for one after the other
+     * @param countFromNs the end of the warm-up
+     * @param intervalNs the time between the starts of two commits, or 0 to commit back to back
      */
     record Times(long countFromNs, long endNs, long intervalNs) {}
 
@@ -33,10 +33,10 @@ final class Committer implements Callable<Long> {
     private final LatencyRecorder took;
 
     /**
-     * A group.
+     * Creates a committer.
      *
-     * @param client with the group's id
-     * @param took hears how long each commit that counts took
+     * @param client the consumer configuration, including the group id
+     * @param took receives the latency of each commit after the warm-up
      */
     Committer(Properties client, String topic, int partitions, Times times, LatencyRecorder took) {
         this.client = client;
@@ -46,7 +46,7 @@ final class Committer implements Callable<Long> {
         this.took = took;
     }
 
-    /** @return how many commits failed */
+    /** Returns the number of failed commits. */
     @Override
     public Long call() {
         long failed = 0;
@@ -61,7 +61,8 @@ final class Committer implements Callable<Long> {
             for (long offset = 1; System.nanoTime() - times.endNs() < 0; offset++) {
                 OffsetAndMetadata now = new OffsetAndMetadata(offset);
                 offsets.replaceAll((partition, before) -> now);
-                // With a rate the wait behind a slow commit counts for the commits that it held up.
+                // At a fixed rate, measure from the scheduled time, so that a slow commit also counts against those
+                // that it delays.
                 long sinceNs = times.intervalNs() > 0 ? await(nextNs) : System.nanoTime();
                 nextNs += times.intervalNs();
                 try {

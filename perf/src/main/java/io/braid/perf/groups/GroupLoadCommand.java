@@ -5,11 +5,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf groups}: one subcommand a load. */
+/** {@code braid perf groups}, with one subcommand per workload. */
 @Command(
         name = "groups",
         mixinStandardHelpOptions = true,
-        description = "Loads on the coordinator of groups.",
+        description = "Benchmark the group coordinator.",
         subcommands = {CommitsCommand.class, RebalanceCommand.class, ManyCommand.class})
 public final class GroupLoadCommand implements Runnable {
 
@@ -18,6 +18,6 @@ public final class GroupLoadCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which load?");
+        throw new ParameterException(spec.commandLine(), "missing subcommand");
     }
 }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Heartbeats of very many members over one connection, several on their way at a time. Owned by one thread; blocks. */
+/** Pipelines the heartbeats of many members over one connection. Owned by one thread; blocks. */
 final class HeartbeatLoad implements AutoCloseable {
     private static final short HEARTBEAT = 1;
     private static final short FIND = 4;
@@ -29,18 +29,18 @@ final class HeartbeatLoad implements AutoCloseable {
     private final List<HeartbeatMember> members;
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
-    /** @param connection to the broker that coordinates all of the groups; is closed with this */
+    /** Takes ownership of a connection to the broker that coordinates all the groups. */
     HeartbeatLoad(Connection connection, List<HeartbeatMember> members) {
         this.connection = connection;
         this.members = List.copyOf(members);
     }
 
-    /** Asks for the groups' coordinators until all have one: the broker then has the topic that it keeps groups in. */
+    /** Waits until every group has a coordinator, which means that the offsets topic exists. */
     void awaitCoordinators() throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + JOIN_LIMIT_NS;
         while (!coordinated()) {
             if (System.nanoTime() - deadlineNs >= 0) {
-                throw new IOException("the groups have no coordinator after three minutes");
+                throw new IOException("the groups still have no coordinator after three minutes");
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MS);
         }
@@ -60,9 +60,9 @@ final class HeartbeatLoad implements AutoCloseable {
     }
 
     /**
-     * Lets all members join, and own what they are given.
+     * Sends heartbeats until all members have joined and acknowledged their assignments.
      *
-     * @throws IOException a member has not joined after three minutes
+     * @throws IOException if a member has not joined after three minutes
      */
     void join() throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + JOIN_LIMIT_NS;
@@ -86,9 +86,9 @@ final class HeartbeatLoad implements AutoCloseable {
     }
 
     /**
-     * Sends heartbeats of all members in turn, as many as are answered.
+     * Sends heartbeats for all members in turn, as fast as the broker responds.
      *
-     * @return how many were sent
+     * @return the number of heartbeats sent
      */
     long beat(long lengthNs, LatencyRecorder took) throws IOException {
         long endNs = System.nanoTime() + lengthNs;
@@ -100,7 +100,7 @@ final class HeartbeatLoad implements AutoCloseable {
         return count;
     }
 
-    /** @return whether an answer was that it is to be tried again */
+    /** Sends one heartbeat, and returns whether a response received meanwhile had a retriable error. */
     private boolean send(HeartbeatMember member, LatencyRecorder took) throws IOException {
         boolean again = sent.size() == IN_FLIGHT && receive(took);
         connection.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HEARTBEAT, member.next());

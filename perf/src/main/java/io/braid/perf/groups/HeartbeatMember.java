@@ -7,8 +7,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The only member of a group of the consumer protocol (KIP-848), as far as heartbeats go: it joins, owns at once what it is given, and
- * then says that it is there. Owned by one thread.
+ * The heartbeat state of the only member of a KIP-848 group. It joins, acknowledges its assignment immediately, and
+ * then keeps its session alive. Owned by one thread.
  */
 final class HeartbeatMember {
     private static final int REBALANCE_TIMEOUT_MS = 300_000;
@@ -29,12 +29,12 @@ final class HeartbeatMember {
         return group;
     }
 
-    /** Whether it is a member, and has told what it owns. */
+    /** Returns whether the member has joined and acknowledged its assignment. */
     boolean joined() {
         return epoch > 0 && !tellAll;
     }
 
-    /** The next heartbeat: of one that changed nothing it has only the member and its epoch. */
+    /** Returns the next heartbeat. If nothing changed, it contains only the member id and epoch. */
     ConsumerGroupHeartbeatRequestData next() {
         ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
                 .setGroupId(group)
@@ -49,10 +49,10 @@ final class HeartbeatMember {
     }
 
     /**
-     * Takes the answer to {@link #next}.
+     * Handles the response to {@link #next}.
      *
-     * @return NONE, or why it is to be tried again
-     * @throws IllegalStateException for an error that trying again does not mend
+     * @return NONE, or a retriable error
+     * @throws IllegalStateException if the error is not retriable
      */
     Errors take(ConsumerGroupHeartbeatResponseData response) {
         Errors error = Errors.forCode(response.errorCode());
@@ -65,12 +65,13 @@ final class HeartbeatMember {
                 tellAll = true;
             }
             default ->
-                throw new IllegalStateException("heartbeat of " + group + ": " + error + " " + response.errorMessage());
+                throw new IllegalStateException(
+                        "heartbeat of group " + group + " failed: " + error + " " + response.errorMessage());
         }
         return error;
     }
 
-    /** A heartbeat that tells all is answered with the assignment, whether that is new or not. */
+    /** The response to a full heartbeat contains the assignment even if it has not changed. */
     private void accept(ConsumerGroupHeartbeatResponseData response) {
         tellAll = epoch == 0;
         epoch = response.memberEpoch();

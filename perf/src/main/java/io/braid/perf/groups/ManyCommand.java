@@ -21,13 +21,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf groups many}: very many groups, and what their heartbeats cost. */
+/** {@code braid perf groups many}: measures the cost of many groups and their heartbeats. */
 @Command(
         name = "many",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Forms many groups of one member each (KIP-848) on one broker, by requests made by hand over one"
-                + " connection, and then sends heartbeats of all of them in turn, 16 at a time.")
+        description = "Form many single-member KIP-848 groups on one broker, then send their heartbeats in turn."
+                + " Uses raw requests over one connection, with 16 in flight.")
 final class ManyCommand implements Callable<Integer> {
 
     @Mixin
@@ -39,13 +39,13 @@ final class ManyCommand implements Callable<Integer> {
     @Option(
             names = "--partitions",
             defaultValue = "10",
-            description = "Of the topic to which all subscribe (default: ${DEFAULT-VALUE}).")
+            description = "Partitions of the subscribed topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
     private int warmUpSeconds;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Of heartbeats (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "10", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Spec
@@ -54,7 +54,7 @@ final class ManyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (groups < 1 || partitions < 1 || seconds < 1 || warmUpSeconds < 0) {
-            throw new ParameterException(spec.commandLine(), "the numbers must be positive");
+            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
         }
         String run = "many-" + Long.toString(System.nanoTime(), 36);
         Properties client = new Properties();

@@ -12,8 +12,8 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * One member of a group: it polls, tells what it is given, and fetches nothing, so that what a broker does is for the group alone. Its
- * thread owns the consumer.
+ * A group member that polls and reports its assignment. It fetches no records, so that the broker does only group work.
+ * Its thread owns the consumer.
  */
 final class MeasuredMember implements ConsumerRebalanceListener {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -26,7 +26,7 @@ final class MeasuredMember implements ConsumerRebalanceListener {
     private volatile boolean leaving;
     private volatile RuntimeException failure;
 
-    /** Joins. */
+    /** Starts the member's thread, which joins the group. */
     MeasuredMember(int number, Properties client, String topic, ShareTable shares) {
         this.number = number;
         this.shares = shares;
@@ -43,7 +43,7 @@ final class MeasuredMember implements ConsumerRebalanceListener {
                 consumer.poll(POLL);
             }
         } catch (WakeupException e) {
-            // asked to leave
+            // Woken up by leave().
         } catch (RuntimeException e) {
             failure = e;
         } finally {
@@ -71,7 +71,7 @@ final class MeasuredMember implements ConsumerRebalanceListener {
         return partitions.stream().map(TopicPartition::partition).toList();
     }
 
-    /** Heartbeats so far, NaN where the library does not count them. */
+    /** Returns the number of heartbeats sent, or NaN if the library has no such metric. */
     double heartbeats() {
         return consumer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals("heartbeat-total"))
@@ -81,12 +81,12 @@ final class MeasuredMember implements ConsumerRebalanceListener {
                 .orElse(Double.NaN);
     }
 
-    /** What ended it before its time; null while it is well. */
+    /** Returns the exception that stopped the member, or null. */
     RuntimeException failure() {
         return failure;
     }
 
-    /** Leaves the group, and returns when it has. */
+    /** Leaves the group and waits for the consumer to close. */
     void leave() throws InterruptedException {
         leaving = true;
         consumer.wakeup();

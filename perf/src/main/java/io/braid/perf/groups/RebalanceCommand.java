@@ -21,37 +21,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf groups rebalance}: how long a group takes to share its partitions out. */
+/** {@code braid perf groups rebalance}: measures rebalance time. */
 @Command(
         name = "rebalance",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Lets members of one group join at once, one more join, and one leave, and measures how long it takes"
-                        + " until every partition has its member again; then what the brokers use while nothing happens.")
+        description = "Measure rebalance time when all members join, when one more joins, and when one leaves. Also"
+                + " reports broker CPU while the group is stable.")
 final class RebalanceCommand implements Callable<Integer> {
     private static final long LIMIT_MS = 180_000;
 
     @Mixin
     private BrokerOptions options;
 
-    @Option(names = "--members", defaultValue = "20", description = "That join at once (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--members", defaultValue = "20", description = "Initial members (default: ${DEFAULT-VALUE}).")
     private int members;
 
     @Option(
             names = "--partitions",
             defaultValue = "1000",
-            description = "Of the topic that they share (default: ${DEFAULT-VALUE}).")
+            description = "Partitions of the subscribed topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
             names = "--protocol",
             paramLabel = "consumer|classic",
             defaultValue = "consumer",
-            description = "consumer is KIP-848's (default: ${DEFAULT-VALUE}).")
+            description = "Group protocol; consumer is KIP-848 (default: ${DEFAULT-VALUE}).")
     private String protocol;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Of rest (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "10",
+            description = "Time to observe the stable group (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Spec
@@ -60,10 +62,12 @@ final class RebalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (members < 1 || partitions <= members || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "more partitions than members, and more than none");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--members and --seconds must be at least 1, and --partitions must exceed --members");
         }
         if (Stream.of("consumer", "classic").noneMatch(protocol::equals)) {
-            throw new ParameterException(spec.commandLine(), "--protocol is consumer or classic");
+            throw new ParameterException(spec.commandLine(), "--protocol must be consumer or classic");
         }
         String run = "rebalance-" + Long.toString(System.nanoTime(), 36);
         List<MeasuredMember> group = new ArrayList<>();
@@ -135,7 +139,7 @@ final class RebalanceCommand implements Callable<Integer> {
             throw new IOException("a member failed while waiting for " + what, failure.get());
         }
         if (!good) {
-            throw new IOException("waited " + LIMIT_MS / 1000 + " s in vain for " + what);
+            throw new IOException("timed out after " + LIMIT_MS / 1000 + " s waiting for " + what);
         }
         return (System.nanoTime() - startedNs) / 1e6;
     }

@@ -6,17 +6,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Who has which partitions of one topic, as the members say themselves. Thread-safe. */
+/** The assignment of one topic's partitions, as reported by the members. Thread-safe. */
 final class ShareTable {
     private final int partitions;
     private final Map<Integer, BitSet> shares = new HashMap<>();
 
-    /** @param partitions of the topic */
     ShareTable(int partitions) {
         this.partitions = partitions;
     }
 
-    /** A member that has nothing yet. */
+    /** Adds a member with an empty assignment. */
     synchronized void enter(int member) {
         shares.put(member, new BitSet());
     }
@@ -31,13 +30,15 @@ final class ShareTable {
         notifyAll();
     }
 
-    /** A member that is gone, with what it had. */
+    /** Removes a member and its assignment. */
     synchronized void leave(int member) {
         shares.remove(member);
         notifyAll();
     }
 
-    /** Whether every partition has one member, and every member a partition if there are enough of them. */
+    /**
+     * Returns whether every partition has exactly one owner and, if there are enough partitions, every member owns one.
+     */
     synchronized boolean settled() {
         BitSet taken = new BitSet(partitions);
         for (BitSet share : shares.values()) {
@@ -50,9 +51,9 @@ final class ShareTable {
     }
 
     /**
-     * Waits until all is shared.
+     * Waits until the assignment is complete.
      *
-     * @return whether it came to that in time
+     * @return false on timeout
      */
     synchronized boolean awaitSettled(long limitMs) throws InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);

@@ -1,5 +1,5 @@
 /**
- * Loads on the coordinator of groups, through Kafka's protocol alone, so that they run against Braid and Apache Kafka alike.
- * Begin with {@link io.braid.perf.groups.CommitsCommand}.
+ * Group coordinator benchmarks. They use only the Kafka protocol, so they run against both Braid and Apache Kafka.
+ * Start with {@link io.braid.perf.groups.CommitsCommand}.
  */
 package io.braid.perf.groups;

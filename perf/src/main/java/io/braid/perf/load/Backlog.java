@@ -9,15 +9,15 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.KafkaException;
 
-/** Records that are there before a load begins to read. Stateless; blocks. */
+/** Writes the records that a consumer workload reads. Stateless; blocks. */
 final class Backlog {
     private Backlog() {}
 
     /**
-     * Writes them with kafka-clients, so that the batches are the same whoever reads.
+     * Writes the records with kafka-clients, so that every consumer library reads the same batches.
      *
-     * @param size of a value, in bytes
-     * @param progress shows how many were sent
+     * @param size the value size in bytes
+     * @param progress reports the number of records sent
      */
     static void fill(
             ProducerSettings settings,
@@ -35,7 +35,7 @@ final class Backlog {
             });
         }
         if (failures.count() > 0) {
-            throw new KafkaException("the topic could not be filled: " + failures.count() + " records failed");
+            throw new KafkaException("cannot fill the topic: " + failures.count() + " records failed");
         }
     }
 }

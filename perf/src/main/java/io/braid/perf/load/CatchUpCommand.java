@@ -17,17 +17,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code braid perf catch-up}: a reader of what is no longer in memory, and what a client notices of it. */
+/** {@code braid perf catch-up}: measures a consumer that reads from disk, and its effect on a producer. */
 @Command(
         name = "catch-up",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Fills topics, and has the brokers' files dropped from memory. One producer sends records on a fixed schedule"
-                    + " (--rate, 1000 a second by default), for --seconds alone and then while another process reads those"
-                    + " topics from the disk.",
-            "Prints a JSON line: the reader's speed (mbPerS), how much came from the disk (diskMb, with --pid), and the"
-                    + " producer's times alone (aloneP99Ms ...) and meanwhile (besideP99Ms ...)."
+            "Measure a consumer that reads from disk, and its effect on a producer. Fills topics and"
+                    + " evicts the brokers' files from the page cache. A producer then sends at a fixed --rate"
+                    + " (default: 1000 per second), first alone for --seconds and then while another process reads"
+                    + " the topics.",
+            "Prints a JSON line with the consumer's throughput (mbPerS), the data read from disk (diskMb,"
+                    + " with --pid), and the producer's latency before (aloneP99Ms, ...) and during the read"
+                    + " (besideP99Ms, ...)."
         })
 public final class CatchUpCommand extends LoadCommand {
     private static final int DEFAULT_RATE = 1_000;
@@ -40,10 +42,14 @@ public final class CatchUpCommand extends LoadCommand {
     @Option(
             names = "--gb",
             defaultValue = "2",
-            description = "10^9 bytes of values to read (default: ${DEFAULT-VALUE}); a fraction is possible.")
+            description = "Data to read, in 10^9 bytes; may be fractional (default: ${DEFAULT-VALUE}).")
     private double gb;
 
-    @Option(names = "--data", paramLabel = "DIR", required = true, description = "Has the brokers' files below it.")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            required = true,
+            description = "Directory that contains the brokers' data.")
     private Path data;
 
     @Override
@@ -51,10 +57,10 @@ public final class CatchUpCommand extends LoadCommand {
         load().rateOtherwise(DEFAULT_RATE);
         options.validate(command);
         if (gb * GB < load().size()) {
-            throw new ParameterException(command.commandLine(), "--gb is less than a record");
+            throw new ParameterException(command.commandLine(), "--gb must be at least one record");
         }
         if (!Files.isDirectory(data)) {
-            throw new ParameterException(command.commandLine(), "--data " + data + " is no directory");
+            throw new ParameterException(command.commandLine(), "--data " + data + " is not a directory");
         }
     }
 
@@ -69,7 +75,7 @@ public final class CatchUpCommand extends LoadCommand {
                     load().size(),
                     records,
                     sent -> progress(old, "fill", sent));
-            say("drops files from memory");
+            say("evicting files from the page cache");
             PageCache.evict(data);
             return measure(line(session, topics, rep), topics, old, records);
         } finally {
@@ -88,7 +94,7 @@ public final class CatchUpCommand extends LoadCommand {
             say("alone");
             steady.during(load().warmUpSeconds());
             Times alone = steady.during(load().seconds());
-            say("beside a reader");
+            say("with a consumer reading from disk");
             long missedBefore = PageCache.missedBytes(load().pids());
             UsageWindow window = UsageWindow.start(load().pids());
             CompletableFuture<String> read = reader.ask();
@@ -101,7 +107,7 @@ public final class CatchUpCommand extends LoadCommand {
                     .put("diskMb", (PageCache.missedBytes(load().pids()) - missedBefore) / MB)
                     .put("cpuSecondsPerGb", usage.brokerCpuSeconds() / gb);
             if (!good) {
-                line.put("problem", read.join().isEmpty() ? "the reader has ended" : read.join());
+                line.put("problem", read.join().isEmpty() ? "the consumer process exited" : read.join());
             }
             alone.acknowledged().putInto(line, "alone");
             beside.acknowledged().putInto(line, "beside");

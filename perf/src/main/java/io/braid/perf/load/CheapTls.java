@@ -17,13 +17,16 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * TLS by BoringSSL for clients that open thousands of connections: with the JDK's, their handshakes take most of the processors, which the
- * brokers are to have.
+ * Provides BoringSSL to clients that open thousands of connections. With the JDK's TLS, their handshakes would take
+ * most of the CPU from the brokers.
  */
 final class CheapTls {
     private CheapTls() {}
 
-    /** Trusts whom the clients' properties say. Empty without TLS, where BoringSSL does not load, and for clients with a certificate. */
+    /**
+     * Returns a context that uses the client's truststore. Returns empty if TLS is off, BoringSSL is unavailable, or
+     * the client has a certificate.
+     */
     static Optional<SslContext> of(Brokers brokers) throws IOException {
         AdminClientConfig config = new AdminClientConfig(brokers.forKafka());
         SecurityProtocol protocol =
@@ -33,7 +36,7 @@ final class CheapTls {
             return Optional.empty();
         }
         Map<String, Object> settings = new HashMap<>(config.values());
-        settings.put("ssl.client.auth", "none"); // for servers, and missed without
+        settings.put("ssl.client.auth", "none"); // A server setting, but the factory requires it.
         try (DefaultSslEngineFactory files = new DefaultSslEngineFactory()) {
             files.configure(settings);
             if (files.keystore() != null) {
@@ -46,7 +49,7 @@ final class CheapTls {
                     .trustManager(trusted)
                     .build());
         } catch (GeneralSecurityException e) {
-            throw new IOException("no TLS for the other clients", e);
+            throw new IOException("cannot set up TLS for the background clients", e);
         }
     }
 

@@ -14,15 +14,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Other clients than those that are measured, in a process of their own, at the lowest priority: in life, they have machines of their own.
- * It says a line when it is ready, and then one for each question. Owned by one thread.
+ * Runs background clients in a separate process at the lowest priority, because in production they would run on other
+ * machines. The process prints one line when it is ready, then one line per request. Owned by one thread.
  */
 final class ClientProcess implements AutoCloseable {
     private static final String READY = "ready";
 
     /**
-     * Runs a command at the lowest priority. Linux may share the processors among sessions first (sched_autogroup_enabled), and then a
-     * priority says nothing to processes of another session, such as a broker: hence a session of its own, with a priority as low.
+     * Runs a command at the lowest priority. With sched_autogroup_enabled, Linux divides CPU time among sessions first,
+     * so a nice value has no effect relative to a broker in another session. The command therefore gets a new session
+     * with an equally low priority.
      */
     private static final String IN_BACKGROUND =
             """
@@ -43,10 +44,10 @@ final class ClientProcess implements AutoCloseable {
     }
 
     /**
-     * Starts it, and waits until it has tried what it is for.
+     * Starts the process and waits until it is ready.
      *
-     * @param command of this tool
-     * @throws IOException it could not do it
+     * @param command the {@code braid perf} subcommand
+     * @throws IOException if the process fails to start
      */
     static ClientProcess start(Brokers brokers, String command, List<String> options) throws IOException {
         List<String> line = new ArrayList<>(List.of(
@@ -68,16 +69,19 @@ final class ClientProcess implements AutoCloseable {
         Process process = new ProcessBuilder(line)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly)); // a terminal would not end it
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(process::destroyForcibly)); // Ctrl-C does not reach another session.
         ClientProcess other = new ClientProcess(process);
         if (!READY.equals(other.said.readLine())) {
             other.close();
-            throw new IOException("the other clients cannot begin");
+            throw new IOException("the background clients failed to start");
         }
         return other;
     }
 
-    /** What it answers; empty if it has ended. One question at a time. */
+    /**
+     * Requests the next line from the process; the line is empty if it has exited. Only one request may be in flight.
+     */
     CompletableFuture<String> ask() throws IOException {
         OutputStream in = process.getOutputStream();
         in.write('\n');
@@ -97,13 +101,15 @@ final class ClientProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** In the other process: it is ready. */
+    /** Signals readiness. Called in the child process. */
     static void ready(PrintWriter out) {
         out.println(READY);
         out.flush();
     }
 
-    /** In the other process: waits for the next question; false when nobody will ask any more. */
+    /**
+     * Waits for the next request, and returns false once the parent has closed the pipe. Called in the child process.
+     */
     static boolean asked() throws IOException {
         return System.in.read() >= 0;
     }

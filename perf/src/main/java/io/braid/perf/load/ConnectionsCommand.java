@@ -14,16 +14,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code braid perf connections}: what a client notices of very many others that connect at once. */
+/** {@code braid perf connections}: measures the effect of a connection storm on a producer. */
 @Command(
         name = "connections",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "One producer sends records on a fixed schedule (--rate, 1000 a second by default); then another process"
-                    + " opens very many connections at once, each with its TLS handshake and login if --command-config"
-                    + " says so, and keeps them open.",
-            "Prints a JSON line: the producer's times before (aloneP99Ms ...) and until all are open (besideP99Ms ...)."
+            "Measure the effect of a connection storm on a producer. The producer sends at a fixed --rate"
+                    + " (default: 1000 per second) while another process opens many connections concurrently, with"
+                    + " TLS and authentication as set in --command-config.",
+            "Prints a JSON line with the producer's latency before (aloneP99Ms, ...) and during the storm"
+                    + " (besideP99Ms, ...)."
         })
 public final class ConnectionsCommand extends LoadCommand {
     private static final int DEFAULT_RATE = 1_000;
@@ -35,7 +36,7 @@ public final class ConnectionsCommand extends LoadCommand {
             names = "--connections",
             paramLabel = "N",
             defaultValue = "10000",
-            description = "Opened at once (default: ${DEFAULT-VALUE}).")
+            description = "Connections to open (default: ${DEFAULT-VALUE}).")
     private int connections;
 
     @Override
@@ -43,7 +44,7 @@ public final class ConnectionsCommand extends LoadCommand {
         load().rateOtherwise(DEFAULT_RATE);
         options.validate(command);
         if (connections < 1) {
-            throw new ParameterException(command.commandLine(), "--connections is at least 1");
+            throw new ParameterException(command.commandLine(), "--connections must be at least 1");
         }
     }
 

@@ -15,17 +15,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code braid perf consume}: fills a topic, and reads it. */
+/** {@code braid perf consume}: measures consumer throughput. */
 @Command(
         name = "consume",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Fills topics with kafka-clients, whatever --client says, and reads them from their beginnings with one"
-                    + " consumer of --client: --reps times, each with a JSON line, after once that is not counted (unless"
-                    + " --warm-up 0).",
-            "Every record is checked: each once, and in order within its partition. --seconds and --rate mean nothing"
-                    + " here."
+            "Measure consumer throughput. Fills topics with kafka-clients, then reads them from the"
+                    + " beginning with one --client consumer: once to warm up (unless --warm-up is 0) and --reps"
+                    + " times with a JSON line each.",
+            "Verifies that every record arrives once and in partition order. Ignores --seconds and --rate."
         })
 public final class ConsumeLoadCommand extends LoadCommand {
     private static final double GB = 1e9;
@@ -36,20 +35,20 @@ public final class ConsumeLoadCommand extends LoadCommand {
     @Option(
             names = "--gb",
             defaultValue = "1",
-            description = "10^9 bytes of values to read (default: ${DEFAULT-VALUE}); a fraction is possible.")
+            description = "Data to read, in 10^9 bytes; may be fractional (default: ${DEFAULT-VALUE}).")
     private double gb;
 
     @Option(
             names = "--consumer",
             paramLabel = "KEY=VALUE",
-            description = "A setting of the consumer of kafka-clients; can be given several times.")
+            description = "kafka-clients consumer configuration; repeatable.")
     private Map<String, String> consumerSettings = new LinkedHashMap<>();
 
     @Override
     void validate(CommandSpec command) {
         options.validate(command);
         if (gb * GB < load().size()) {
-            throw new ParameterException(command.commandLine(), "--gb is less than a record");
+            throw new ParameterException(command.commandLine(), "--gb must be at least one record");
         }
     }
 

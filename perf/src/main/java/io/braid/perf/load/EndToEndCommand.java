@@ -25,22 +25,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code braid perf end-to-end}: from when a record was due to when a consumer of the same process has it. */
+/**
+ * {@code braid perf end-to-end}: measures the latency from a record's scheduled send time to its arrival at a consumer
+ * in the same process.
+ */
 @Command(
         name = "end-to-end",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "One producer sends records on a fixed schedule (--rate, 1000 a second by default), one consumer reads"
-                    + " them, and each record's time counts from when it was due: a stall shows in all that it held up.",
-            "Prints a JSON line: the times to the consumer (p50Ms ...), to the acknowledgement (ackP50Ms ...), and by"
-                    + " how much records were sent late (lateP50Ms ...). Every record is checked: each once, in order in"
-                    + " its partition."
+            "Measure end-to-end latency. One producer sends at a fixed --rate (default: 1000 per second)."
+                    + " Latency is measured from each record's scheduled send time, so a stall affects every record"
+                    + " that it delays.",
+            "Prints a JSON line with the latency to the consumer (p50Ms, ...), the latency to the"
+                    + " acknowledgment (ackP50Ms, ...) and the send delay (lateP50Ms, ...). Verifies that every"
+                    + " record arrives once and in partition order."
         })
 public final class EndToEndCommand extends LoadCommand {
     private static final int DEFAULT_RATE = 1_000;
     private static final int READY_SECONDS = 60;
-    /** Each has a thread. */
+    /** Each consumer needs a thread. */
     private static final int MAX_CONSUMERS = 1_000;
 
     @Mixin
@@ -49,14 +53,15 @@ public final class EndToEndCommand extends LoadCommand {
     @Option(
             names = "--consumer",
             paramLabel = "KEY=VALUE",
-            description = "A setting of the consumer of kafka-clients; can be given several times.")
+            description = "kafka-clients consumer configuration; repeatable.")
     private Map<String, String> consumerSettings = new LinkedHashMap<>();
 
     @Option(
             names = "--consumers",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Each of which reads all records (default: ${DEFAULT-VALUE}); their times count together.")
+            description =
+                    "Consumers that each read all records; their latencies are combined (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
     @Override
@@ -64,7 +69,7 @@ public final class EndToEndCommand extends LoadCommand {
         load().rateOtherwise(DEFAULT_RATE);
         options.validate(command);
         if (consumers < 1 || consumers > MAX_CONSUMERS) {
-            throw new ParameterException(command.commandLine(), "--consumers is 1 to " + MAX_CONSUMERS);
+            throw new ParameterException(command.commandLine(), "--consumers must be between 1 and " + MAX_CONSUMERS);
         }
     }
 
@@ -122,7 +127,7 @@ public final class EndToEndCommand extends LoadCommand {
         }
     }
 
-    /** A consumer, on a thread of its own. */
+    /** A consumer on a dedicated thread. */
     private final class Reader implements AutoCloseable {
         private final LoadTopics topics;
         private final LoadConsumer consumer;
@@ -142,13 +147,15 @@ public final class EndToEndCommand extends LoadCommand {
             });
         }
 
-        /** Returns when it has read what settling wrote, so that its connections are there. */
+        /**
+         * Starts the consumer and waits until it has read a readiness probe record, which shows that it is connected.
+         */
         void start(long records) throws InterruptedException {
             thread = new Thread(() -> run(records), "perf-reader");
             thread.setDaemon(true);
             thread.start();
             if (!ready.await(READY_SECONDS, TimeUnit.SECONDS) && !done.isDone()) {
-                say("the consumer has read nothing for " + READY_SECONDS + " s");
+                say("the consumer received no records for " + READY_SECONDS + " s");
             }
         }
 
@@ -162,14 +169,13 @@ public final class EndToEndCommand extends LoadCommand {
                 done.completeExceptionally(e);
             } finally {
                 ready.countDown();
-                // The end was asked for by an interrupt, which the consumer would take for an order not to close in
-                // peace.
+                // Clear the interrupt that stopped the loop, so that the consumer closes gracefully.
                 Thread.interrupted();
                 consumer.close();
             }
         }
 
-        /** Waits until all is read, or nothing comes any more. */
+        /** Waits until the consumer has read all records or timed out. */
         void join() {
             try {
                 done.join();

@@ -7,9 +7,12 @@ import io.braid.perf.measure.RecordValues;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
-/** Sends records, numbered from 0, as fast as it goes or when they are due. Owned by the thread that sends; {@link #sent} by any. */
+/**
+ * Sends records, numbered from 0, at full speed or on a schedule. Owned by the sending thread; any thread may call
+ * {@link #sent}.
+ */
 final class Feed {
-    /** At full speed the time of one record in so many is taken: taking each would be a good part of the work. */
+    /** At full speed, one in this many records is timed, because timing each one would add significant overhead. */
     static final int SAMPLED = 16;
 
     private final LoadProducer producer;
@@ -20,7 +23,10 @@ final class Feed {
     private final SendFailures failures;
     private final AtomicLong sent = new AtomicLong();
 
-    /** Records of one topic go where the library puts them, those of several in turn. */
+    /**
+     * Returns a feed that leaves partitioning to the library for a single topic, and uses round-robin for several
+     * topics.
+     */
     static Feed even(LoadProducer producer, LoadTopics topics, int size, SendFailures failures) {
         int[] turn = {0};
         IntSupplier choice = topics.topics() == 1
@@ -29,7 +35,12 @@ final class Feed {
         return new Feed(producer, topics, size, choice, failures);
     }
 
-    /** @param choice a partition by its number among all, or {@link LoadProducer#ANY_PARTITION} of the first topic */
+    /**
+     * Creates a feed.
+     *
+     * @param choice supplies a global partition index, or {@link LoadProducer#ANY_PARTITION} for any partition of
+     *     the first topic
+     */
     Feed(LoadProducer producer, LoadTopics topics, int size, IntSupplier choice, SendFailures failures) {
         this.producer = producer;
         this.topics = topics;
@@ -42,7 +53,7 @@ final class Feed {
         }
     }
 
-    /** Lets the producer learn all topics, so that the first records do not wait for that. */
+    /** Fetches the metadata of all topics, so that the first records do not wait for it. */
     void learnTopics() {
         for (String name : names) {
             producer.partitionCount(name);
@@ -53,7 +64,7 @@ final class Feed {
         return sent.getOpaque();
     }
 
-    /** Sends so long as fast as the producer takes records, and times one of {@link #SAMPLED} from its send. */
+    /** Sends at full speed for the given time, and times one in {@link #SAMPLED} records. */
     void fullSpeed(long durationNs, Times times) {
         long endNs = System.nanoTime() + durationNs;
         while (true) {
@@ -68,7 +79,7 @@ final class Feed {
         }
     }
 
-    /** Sends so many records as fast as the producer takes them. */
+    /** Sends the given number of records at full speed. */
     void send(long records) {
         for (long i = 0; i < records; i++) {
             send(0, failures);
@@ -76,9 +87,9 @@ final class Feed {
     }
 
     /**
-     * Sends records of a schedule, each when it is due.
+     * Sends each record at its scheduled time.
      *
-     * @param from number of the first
+     * @param from the number of the first record
      */
     void onSchedule(FixedSchedule schedule, long from, long records, Times times) {
         for (long number = from; number < from + records; number++) {

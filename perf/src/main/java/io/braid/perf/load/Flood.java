@@ -5,7 +5,7 @@ import io.braid.perf.measure.LoadTopics;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A producer that sends all that it can, on a thread of its own, until it is closed; what is on its way then is given up. */
+/** Runs a producer at full speed on a dedicated thread. Closing it abandons in-flight records. */
 final class Flood implements AutoCloseable {
     private static final long LIMIT_NS = TimeUnit.HOURS.toNanos(1);
 
@@ -14,7 +14,7 @@ final class Flood implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    /** Begins at once; the producer is closed with this. */
+    /** Starts sending immediately and takes ownership of the producer. */
     Flood(LoadProducer producer, LoadTopics topics, int size) {
         this.producer = producer;
         Feed feed = Feed.even(producer, topics, size, new SendFailures());
@@ -27,13 +27,13 @@ final class Flood implements AutoCloseable {
         try {
             feed.fullSpeed(LIMIT_NS, times);
         } catch (RuntimeException e) {
-            if (!closed) { // else that is how a send ends which waits for memory
+            if (!closed) { // Closing the producer fails a send that is waiting for buffer memory.
                 throw e;
             }
         }
     }
 
-    /** Records so far, to the number of which one is timed. */
+    /** Returns the number of acknowledged records, in multiples of the sampling interval. */
     long acknowledged() {
         return times.acknowledged().count() * Feed.SAMPLED;
     }

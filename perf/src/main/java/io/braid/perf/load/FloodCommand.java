@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The other process of {@code braid perf tenants}: says that it is ready, begins to write when it reads a line, and then says at each how many
- * records are acknowledged.
+ * The child process of {@code braid perf tenants}. It starts producing on the first request and responds to each
+ * request with the number of acknowledged records.
  */
-@Command(name = FloodCommand.NAME, hidden = true, description = "Writes all it can for braid perf tenants.")
+@Command(name = FloodCommand.NAME, hidden = true, description = "Produce at full speed for braid perf tenants.")
 public final class FloodCommand implements Callable<Integer> {
     static final String NAME = "flood";
 
@@ -34,7 +34,7 @@ public final class FloodCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** Its options for a load on topics that there are. */
+    /** Returns the arguments for a run on existing topics. */
     static List<String> options(LoadOptions load, ProducerOptions producer, LoadTopics topics, String clientId) {
         List<String> options = new ArrayList<>(load.naming(topics));
         options.addAll(List.of("--client-id", clientId));

@@ -25,7 +25,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A load: for each number of partitions, and each time, new topics, a measurement, a result line. Exits with 1 when one was not good. */
+/**
+ * The base class of the produce and consume workloads. For each partition count and repetition, it creates topics,
+ * measures and prints a result line. Exits with 1 if a measurement fails.
+ */
 abstract class LoadCommand implements Callable<Integer> {
     private static final double MB = 1e6;
 
@@ -55,17 +58,17 @@ abstract class LoadCommand implements Callable<Integer> {
         return good ? 0 : 1;
     }
 
-    /** Looks at the options of this command; throws ParameterException. */
+    /** Validates the subclass's options; throws ParameterException. */
     abstract void validate(CommandSpec command);
 
     /**
-     * One measurement on topics that are empty but for what settling wrote; prints its line, or lines.
+     * Runs one measurement and prints its result lines. The topics contain only readiness probe records.
      *
-     * @return whether nothing failed, and what was read was what was written
+     * @return whether all records were sent and verified successfully
      */
     abstract boolean measure(LoadSession session, LoadTopics topics, int rep) throws Exception;
 
-    /** How often it is measured; by default as the options say. */
+    /** Returns the number of measurements, which defaults to {@code --reps}. */
     int timesOfMeasure() {
         return load.reps();
     }
@@ -74,7 +77,7 @@ abstract class LoadCommand implements Callable<Integer> {
         return load;
     }
 
-    /** A producer of the chosen library. */
+    /** Creates a producer of the selected library. */
     final LoadProducer producer(ProducerOptions options) {
         return producer(options.settings(load));
     }
@@ -83,12 +86,12 @@ abstract class LoadCommand implements Callable<Integer> {
         return asked(() -> load.client().producer(settings));
     }
 
-    /** A consumer of the chosen library. */
+    /** Creates a consumer of the selected library. */
     final LoadConsumer consumer(Map<String, String> kafkaSettings) {
         return asked(() -> load.client().consumer(new ConsumerSettings(load.brokers(), "braid-perf", kafkaSettings)));
     }
 
-    /** What a library does not take was asked for on the command line. */
+    /** Creates a client, and reports settings that the library rejects as a usage error. */
     private <T> T asked(Supplier<T> making) {
         try {
             return making.get();
@@ -101,7 +104,7 @@ abstract class LoadCommand implements Callable<Integer> {
         return session.line(spec.name(), topics, rep);
     }
 
-    /** Sends for so long: as fast as it goes or, with a rate, on a schedule of its own. */
+    /** Sends for the given time, at {@code --rate} or at full speed. */
     final void run(Feed feed, int seconds, Times times) {
         if (load.rate() == 0) {
             feed.fullSpeed(TimeUnit.SECONDS.toNanos(seconds), times);
@@ -111,7 +114,7 @@ abstract class LoadCommand implements Callable<Integer> {
         }
     }
 
-    /** Tells records and MB a second since the last line. */
+    /** Returns a progress reporter that prints the records and MB since its previous line. */
     final ProgressLines progress(LoadTopics topics, String doing, LongSupplier records) {
         long[] last = {records.getAsLong()};
         return new ProgressLines(err(), spec.name() + " partitions=" + topics.partitions() + " " + doing, () -> {
@@ -131,7 +134,7 @@ abstract class LoadCommand implements Callable<Integer> {
                 .put("mbPerS", records * (double) load.size() / MB / seconds);
     }
 
-    /** Adds what the brokers' processes hold, if they are known. */
+    /** Adds the resource usage of the broker processes, if their pids are known. */
     final void putBrokers(ResultLine line) throws IOException {
         line.putAll(NodeProcessFigures.processes(load.pids()));
     }

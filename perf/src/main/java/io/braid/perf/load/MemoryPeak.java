@@ -4,7 +4,7 @@ import io.braid.perf.measure.ClientMemory;
 import io.braid.perf.measure.ResultLine;
 import java.util.function.LongSupplier;
 
-/** The most memory that was in use since it was made, looked at ten times a second by a thread of its own. */
+/** Tracks peak memory usage by sampling ten times per second on a dedicated thread. */
 final class MemoryPeak implements AutoCloseable {
     private static final long INTERVAL_MS = 100;
 
@@ -13,7 +13,11 @@ final class MemoryPeak implements AutoCloseable {
     private volatile long bufferedBytes;
     private volatile ClientMemory most = new ClientMemory(0, 0, 0, 0);
 
-    /** @param buffered bytes of records in a producer; asked by any thread */
+    /**
+     * Starts sampling.
+     *
+     * @param buffered supplies the bytes buffered in the producer; must be thread-safe
+     */
     MemoryPeak(LongSupplier buffered) {
         this.buffered = buffered;
         thread = new Thread(this::watch, "perf-memory");
@@ -42,7 +46,7 @@ final class MemoryPeak implements AutoCloseable {
                 Math.max(most.threads(), now.threads()));
     }
 
-    /** The most that records held in the producer. */
+    /** Returns the peak of the bytes buffered in the producer. */
     long bufferedBytes() {
         return bufferedBytes;
     }

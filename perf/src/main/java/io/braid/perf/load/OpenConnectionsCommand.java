@@ -30,11 +30,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The other process of {@code braid perf connections}: says that it is ready, and opens them when it reads a line. */
+/** The child process of {@code braid perf connections}. It opens the connections on the first request. */
 @Command(
         name = OpenConnectionsCommand.NAME,
         hidden = true,
-        description = "Opens connections for braid perf connections.")
+        description = "Open connections for braid perf connections.")
 public final class OpenConnectionsCommand implements Callable<Integer> {
     static final String NAME = "open-connections";
 
@@ -72,27 +72,27 @@ public final class OpenConnectionsCommand implements Callable<Integer> {
                     .put("connectFailures", failures)
                     .print(out);
             while (ClientProcess.asked()) {
-                // they stay open until nobody listens any more
+                // Keep the connections open until the parent closes the pipe.
             }
             return 0;
         }
     }
 
     /**
-     * What it has said of them.
+     * Parses the line that the child process printed.
      *
-     * @throws IOException it gave up
+     * @throws IOException if the process failed
      */
     static Map<String, Object> result(String line) throws IOException {
         if (!line.startsWith("{")) {
-            throw new IOException("not all connections were opened");
+            throw new IOException("the background process could not open all connections");
         }
         Map<String, Object> members = new HashMap<>(JsonLine.parse(line));
         members.keySet().removeAll(List.of("workload", "at"));
         return members;
     }
 
-    /** Connections that are opened at once, and again where that fails. Its state is owned by the event loop. */
+    /** Opens connections concurrently and retries failed ones. Its state is owned by the event loop. */
     private static final class Opening implements BrokerLink.Listener {
         private final List<ClientConfig.HostPort> addresses;
         private final BrokerLinks links;
@@ -108,7 +108,7 @@ public final class OpenConnectionsCommand implements Callable<Integer> {
             this.wanted = wanted;
         }
 
-        /** Returns, when all are open, how often one could not be, or was lost. */
+        /** Waits until all connections are open, and returns the number of failed attempts and lost connections. */
         int open() throws InterruptedException, ExecutionException, TimeoutException {
             links.eventLoop().execute(this::begin);
             return opened.get(LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -10,15 +10,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code braid perf produce}: one producer, as fast as it can or on a schedule. */
+/** {@code braid perf produce}: measures one producer at full speed or at a fixed rate. */
 @Command(
         name = "produce",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "One producer writes records without keys, as fast as it can or, with --rate, on a fixed schedule.",
-            "Prints a JSON line: throughput, CPU of brokers and client, latency from the send (one record in 16) or,"
-                    + " with --rate, from the time at which each record was due."
+            "Measure one producer that sends records without keys, at full speed or at a fixed --rate.",
+            "Prints a JSON line with throughput, broker and client CPU, and latency. Latency is measured"
+                    + " from the send for one record in 16 or, with --rate, from the scheduled time of every"
+                    + " record."
         })
 public final class ProduceLoadCommand extends LoadCommand {
     @Mixin

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** How the producer of a load is to be; a picocli mixin. */
+/** The producer options of a workload; a picocli mixin. */
 final class ProducerOptions {
     private static final Set<String> CODECS = Set.of("none", "gzip", "snappy", "lz4", "zstd");
     private static final int LINGER_MS = 5;
@@ -23,49 +23,50 @@ final class ProducerOptions {
             names = "--batch",
             paramLabel = "BYTES",
             defaultValue = "131072",
-            description = "Largest batch (default: ${DEFAULT-VALUE}).")
+            description = "Maximum batch size (default: ${DEFAULT-VALUE}).")
     private int batchBytes;
 
     @Option(
             names = "--linger",
             paramLabel = "MS",
-            description = "How long a batch may wait to become fuller. Default: 5, and 0 with --rate.")
+            description = "Maximum time to wait for a batch to fill (default: 5, or 0 with --rate).")
     private Optional<Integer> lingerMs = Optional.empty();
 
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
             defaultValue = "none",
-            description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).")
+            description = "Compression codec: none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).")
     private String compression;
 
     @Option(
             names = "--acks",
             defaultValue = "all",
-            description = "all, 1 or 0; Braid's client knows all only (default: ${DEFAULT-VALUE}).")
+            description = "Acknowledgments: all, 1 or 0; Braid's client supports only all (default: ${DEFAULT-VALUE}).")
     private String acks;
 
     @Option(
             names = "--buffer",
             paramLabel = "BYTES",
             defaultValue = "67108864",
-            description = "The producer's memory for records (default: ${DEFAULT-VALUE}, 64 MiB).")
+            description = "Producer buffer memory (default: ${DEFAULT-VALUE}, 64 MiB).")
     private long bufferBytes;
 
     @Option(
             names = "--producer",
             paramLabel = "KEY=VALUE",
-            description = "A setting of kafka-clients; can be given several times.")
+            description = "kafka-clients producer configuration; repeatable.")
     private Map<String, String> kafkaSettings = new LinkedHashMap<>();
 
-    /** @throws ParameterException naming what is out of range */
+    /** Throws ParameterException if an option is out of range. */
     void validate(CommandSpec command) {
         if (batchBytes < 1024 || bufferBytes < 2L * batchBytes || lingerMs.orElse(0) < 0) {
             throw new ParameterException(
-                    command.commandLine(), "--batch is at least 1024, --buffer twice that, --linger 0");
+                    command.commandLine(),
+                    "--batch must be at least 1024, --buffer at least twice --batch, and --linger at least 0");
         }
         if (!CODECS.contains(compression)) {
-            throw new ParameterException(command.commandLine(), "--compression is one of " + CODECS);
+            throw new ParameterException(command.commandLine(), "--compression must be one of " + CODECS);
         }
     }
 
@@ -88,7 +89,10 @@ final class ProducerOptions {
                 kafkaSettings);
     }
 
-    /** The same on the command line of another process, whatever its rate is. */
+    /**
+     * Returns these options as arguments for a child process. The linger time is explicit, because its default depends
+     * on the rate.
+     */
     List<String> asGiven(LoadOptions load) {
         List<String> options = new ArrayList<>(List.of(
                 "--batch",

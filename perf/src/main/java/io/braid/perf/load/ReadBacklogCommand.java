@@ -17,10 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The other process of {@code braid perf catch-up}: says that it is ready, reads topics from their beginnings when it reads a line, and then says
- * {@link #GOOD}, or what was wrong with the records.
+ * The child process of {@code braid perf catch-up}. On request, it reads the topics from the beginning and prints
+ * {@link #GOOD} or the verification error.
  */
-@Command(name = ReadBacklogCommand.NAME, hidden = true, description = "Reads a backlog for braid perf catch-up.")
+@Command(name = ReadBacklogCommand.NAME, hidden = true, description = "Read a backlog for braid perf catch-up.")
 public final class ReadBacklogCommand implements Callable<Integer> {
     static final String NAME = "read-backlog";
     static final String GOOD = "good";
@@ -34,7 +34,7 @@ public final class ReadBacklogCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** Its options for topics that there are. */
+    /** Returns the arguments for a run on existing topics. */
     static List<String> options(LoadOptions load, LoadTopics topics, long records) {
         List<String> options = new ArrayList<>(load.naming(topics));
         options.addAll(List.of("--records", Long.toString(records)));

@@ -7,7 +7,7 @@ import io.braid.perf.measure.RecordValues;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Reads with one consumer and checks sequences. Owned by the thread that reads; the counts may be asked by any. */
+/** Polls one consumer and verifies the sequence numbers. Owned by the polling thread; any thread may read the count. */
 final class Reading {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long QUIET_NS = Duration.ofSeconds(30).toNanos();
@@ -18,7 +18,11 @@ final class Reading {
     private final AtomicLong received = new AtomicLong();
     private long others;
 
-    /** @param also gets each record of the load after it was checked */
+    /**
+     * Creates a reader.
+     *
+     * @param also receives each workload record after verification
+     */
     Reading(LoadConsumer consumer, ReceivedSequences check, RecordVisitor also) {
         this.consumer = consumer;
         this.check = check;
@@ -33,9 +37,10 @@ final class Reading {
     }
 
     /**
-     * Polls until so many records of the load are read, or none came for half a minute, or the thread was interrupted.
+     * Polls until the given number of workload records has been read, no record arrives for 30 seconds, or the thread
+     * is interrupted.
      *
-     * @return how many were read
+     * @return the number of records read
      */
     long readUntil(long records) {
         long quietSinceNs = System.nanoTime();
@@ -50,7 +55,7 @@ final class Reading {
         return check.received();
     }
 
-    /** Polls until something came that is not of the load, which settling wrote, or half a minute is over. */
+    /** Polls until a readiness probe record arrives, for at most 30 seconds. */
     void readOthers() {
         long sinceNs = System.nanoTime();
         while (others == 0 && System.nanoTime() - sinceNs < QUIET_NS) {
@@ -58,7 +63,7 @@ final class Reading {
         }
     }
 
-    /** Records of the load that were read. */
+    /** Returns the number of workload records read. */
     long received() {
         return received.getOpaque();
     }

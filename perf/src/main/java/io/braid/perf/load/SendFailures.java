@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts sends that failed; one object serves all sends. Thread-safe. */
+/** Counts failed sends. One instance serves as the callback of all sends. Thread-safe. */
 final class SendFailures implements Completion {
     private final LongAdder count = new LongAdder();
     private final Map<String, LongAdder> kinds = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ final class SendFailures implements Completion {
         return count.sum();
     }
 
-    /** {@code failed}, and {@code failures} by class where there are any. */
+    /** Adds {@code failed} and, if any send failed, {@code failures} by exception class. */
     void putInto(ResultLine line) {
         line.put("failed", count());
         if (!kinds.isEmpty()) {

@@ -20,18 +20,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code braid perf soak}: minutes at full speed through one producer and one consumer, and whether they grow. */
+/** {@code braid perf soak}: checks a producer and a consumer for leaks under sustained load. */
 @Command(
         name = "soak",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "One producer writes as fast as it can and one consumer reads at the same time, in rounds of --gb through"
-                    + " new topics, so that no disk fills. After each round both are at rest, and heap after a full"
-                    + " collection, direct memory, resident memory and threads of this process are taken.",
-            "Prints one JSON line at the end, with the series and their trends (median slope, without the first"
-                    + " third). Exits with 1 when one grew beyond its bound, or records failed or were not read as"
-                    + " written."
+            "Check a producer and a consumer for leaks at full speed. Each round sends --gb through new"
+                    + " topics, so that the disk does not fill up. Between rounds, samples this process's heap"
+                    + " after a full GC, direct memory, resident memory and thread count.",
+            "Prints one JSON line with the samples and their trends (median slope, ignoring the first"
+                    + " third). Exits with 1 if growth exceeds a limit, or if a record fails to send or verify."
         })
 public final class SoakCommand extends LoadCommand {
     private static final double GB = 1e9;
@@ -43,47 +42,47 @@ public final class SoakCommand extends LoadCommand {
     @Option(
             names = "--minutes",
             defaultValue = "10",
-            description = "Default: ${DEFAULT-VALUE}; a fraction is possible.")
+            description = "Duration; may be fractional (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(
             names = "--gb",
             defaultValue = "1",
-            description = "10^9 bytes of values in a round (default: ${DEFAULT-VALUE}).")
+            description = "Data per round, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
     private double gb;
 
     @Option(
             names = "--max-heap-growth",
             paramLabel = "MIB",
             defaultValue = "8",
-            description = "Of the heap after collection (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of the heap after GC (default: ${DEFAULT-VALUE}).")
     private double heapMib;
 
     @Option(
             names = "--max-direct-growth",
             paramLabel = "MIB",
             defaultValue = "8",
-            description = "Of direct memory (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of direct memory (default: ${DEFAULT-VALUE}).")
     private double directMib;
 
     @Option(
             names = "--max-rss-growth",
             paramLabel = "MIB",
             defaultValue = "128",
-            description = "Of resident memory, the JVM's own included (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of resident memory, including the JVM's (default: ${DEFAULT-VALUE}).")
     private double rssMib;
 
     @Option(
             names = "--max-thread-growth",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Of threads (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of the thread count (default: ${DEFAULT-VALUE}).")
     private double threads;
 
     @Option(
             names = "--consumer",
             paramLabel = "KEY=VALUE",
-            description = "A setting of the consumer of kafka-clients; can be given several times.")
+            description = "kafka-clients consumer configuration; repeatable.")
     private Map<String, String> consumerSettings = new LinkedHashMap<>();
 
     @Override
@@ -91,7 +90,8 @@ public final class SoakCommand extends LoadCommand {
         options.validate(command);
         if (minutes <= 0 || gb * GB < load().size() || load().rate() > 0) {
             throw new ParameterException(
-                    command.commandLine(), "--minutes is above 0, --gb at least a record, and there is no --rate");
+                    command.commandLine(),
+                    "--minutes must be positive, --gb must be at least one record, and --rate is not supported");
         }
     }
 
@@ -143,7 +143,7 @@ public final class SoakCommand extends LoadCommand {
         return (System.nanoTime() - startedNs) / 1e9;
     }
 
-    /** So many records through new topics, written and read at the same time. */
+    /** Produces and consumes a fixed number of records concurrently on new topics. */
     private final class Round {
         private final long records = (long) (gb * GB / load().size());
         private final LoadProducer producer;
@@ -158,7 +158,7 @@ public final class SoakCommand extends LoadCommand {
             this.failures = failures;
         }
 
-        /** Returns what was wrong, or nothing. */
+        /** Returns the error, or an empty string on success. */
         String run(ExecutorService writing) throws Exception {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
             ReceivedSequences check = new ReceivedSequences();

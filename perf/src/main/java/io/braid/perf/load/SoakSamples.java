@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** What a client held at rest, again and again, and whether that grew. Owned by one thread. */
+/** Memory samples of an idle client, and their growth. Owned by one thread. */
 final class SoakSamples {
     private static final int MOST_PRINTED = 100;
     private static final double MIB = 1 << 20;
@@ -15,9 +15,9 @@ final class SoakSamples {
     private record Sample(double second, ClientMemory memory) {}
 
     /**
-     * How much growth is none, over the whole time; beyond it the run is not good.
+     * The allowed growth over the whole run.
      *
-     * @param rssBytes resident memory also grows with what the JVM compiles
+     * @param rssBytes the limit for resident memory, which also grows with JIT compilation
      */
     record Bounds(double heapBytes, double directBytes, double rssBytes, double threads) {}
 
@@ -35,7 +35,7 @@ final class SoakSamples {
         return samples.size();
     }
 
-    /** What grew beyond its bound, in words; empty when nothing did. */
+    /** Describes the growth that exceeds its limit, or returns an empty string. */
     String problem(Bounds bounds) {
         StringBuilder problem = new StringBuilder();
         append(problem, "heap", ClientMemory::heapBytes, bounds.heapBytes());
@@ -63,7 +63,7 @@ final class SoakSamples {
         return Trend.of(seconds, values).growth();
     }
 
-    /** Adds growths, and the series themselves, of which long ones are thinned out. */
+    /** Adds the growth figures and the series, downsampling long ones. */
     void putInto(ResultLine line) {
         line.put("samples", samples.size());
         put(line, "heapBytes", ClientMemory::heapBytes);

@@ -11,18 +11,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code braid perf spread}: one producer, each record to a random partition of very many. */
+/** {@code braid perf spread}: measures one producer that sends each record to a random partition. */
 @Command(
         name = "spread",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "One producer writes each record to a random one of 1 to 1,000,000 partitions (--partitions"
-                    + " 1,1000,1000000), as fast as it can or, with --rate, on a fixed schedule, within --buffer bytes of"
-                    + " memory for records.",
-            "Prints a JSON line for each number of partitions: throughput, latency, CPU, and the most that the"
-                    + " producer, this process' heap and its direct memory held. Exits with 1 when records failed, or held"
-                    + " more than --buffer."
+            "Measure one producer that sends each record to a random one of up to 1,000,000 partitions"
+                    + " (--partitions 1,1000,1000000), at full speed or at a fixed --rate, within --buffer bytes of"
+                    + " memory.",
+            "Prints one JSON line per partition count with throughput, latency, CPU, and the peak usage"
+                    + " of the producer buffer, the heap and direct memory. Exits with 1 if a record fails or the"
+                    + " buffer exceeds --buffer."
         })
 public final class SpreadCommand extends LoadCommand {
     private static final long SEED = 3;
@@ -47,7 +47,8 @@ public final class SpreadCommand extends LoadCommand {
             feed.learnTopics();
             double learnSeconds = (System.nanoTime() - learnedNs) / 1e9;
             progress(topics, "warm-up", feed::sent).during(() -> run(feed, load().warmUpSeconds(), new Times()));
-            // No flush: what is buffered is as it stays, and the clock stops when the last record is acknowledged.
+            // Do not flush: the buffer stays in its steady state, and timing ends when the last record is
+            // acknowledged.
             long before = feed.sent();
             UsageWindow window = UsageWindow.start(load().pids());
             progress(topics, "measured", feed::sent).during(() -> {

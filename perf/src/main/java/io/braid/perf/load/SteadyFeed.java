@@ -4,7 +4,7 @@ import io.braid.perf.measure.FixedSchedule;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Sends at an even rate for one part of a run after the other, each with times of its own. Owned by the thread that sends. */
+/** Sends at a fixed rate in consecutive phases, recording latencies per phase. Owned by the sending thread. */
 final class SteadyFeed {
     private static final int LOOKS_PER_SECOND = 20;
 
@@ -16,13 +16,16 @@ final class SteadyFeed {
         this.recordsPerSecond = recordsPerSecond;
     }
 
-    /** Sends for so long. */
+    /** Sends for the given time. */
     Times during(int seconds) {
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         return until(() -> System.nanoTime() - endNs >= 0);
     }
 
-    /** Sends until it is over, which is asked some times a second; at least a few records. */
+    /**
+     * Sends at least a few records, then continues until the condition holds. Checks the condition several times per
+     * second.
+     */
     Times until(BooleanSupplier over) {
         Times times = new Times();
         FixedSchedule schedule = new FixedSchedule(System.nanoTime(), recordsPerSecond);

@@ -20,16 +20,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code braid perf tenants}: what a client notices of another one that writes all it can against a quota. */
+/** {@code braid perf tenants}: measures how a client that saturates its quota affects another client. */
 @Command(
         name = "tenants",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "One producer sends records on a fixed schedule (--rate, 1000 a second by default), for --seconds alone and"
-                    + " as long beside one of another process, that has a quota and writes as fast as it is let.",
-            "Prints a JSON line: the first one's times alone (aloneP99Ms ...) and beside the other (besideP99Ms ...), and"
-                    + " what the other came to (boundedMbPerS)."
+            "Measure how a client that saturates its quota affects another client. One producer sends at"
+                    + " a fixed --rate (default: 1000 per second) for --seconds alone, then for --seconds alongside"
+                    + " a throttled producer in another process.",
+            "Prints a JSON line with the first producer's latency alone (aloneP99Ms, ...) and alongside"
+                    + " the other (besideP99Ms, ...), and the throttled producer's throughput (boundedMbPerS)."
         })
 public final class TenantsCommand extends LoadCommand {
     private static final int DEFAULT_RATE = 1_000;
@@ -43,7 +44,7 @@ public final class TenantsCommand extends LoadCommand {
             names = "--quota",
             paramLabel = "BYTES",
             defaultValue = "5000000",
-            description = "Of the other producer, a second (default: ${DEFAULT-VALUE}).")
+            description = "Quota of the throttled producer, per second (default: ${DEFAULT-VALUE}).")
     private long quota;
 
     @Override
@@ -51,7 +52,7 @@ public final class TenantsCommand extends LoadCommand {
         load().rateOtherwise(DEFAULT_RATE);
         options.validate(command);
         if (quota < 1) {
-            throw new ParameterException(command.commandLine(), "--quota is at least 1");
+            throw new ParameterException(command.commandLine(), "--quota must be at least 1");
         }
     }
 
@@ -80,7 +81,7 @@ public final class TenantsCommand extends LoadCommand {
             say("alone");
             steady.during(load().warmUpSeconds());
             Times alone = steady.during(load().seconds());
-            say("beside another");
+            say("alongside the throttled producer");
             acknowledged(other);
             steady.during(load().warmUpSeconds());
             long before = acknowledged(other);
@@ -100,16 +101,16 @@ public final class TenantsCommand extends LoadCommand {
         return failures.count() == 0;
     }
 
-    /** Records of the other producer so far; the first time it begins. */
+    /** Returns the number of records acknowledged to the throttled producer. The first call starts it. */
     private static long acknowledged(ClientProcess other) throws IOException {
         String records = other.ask().join();
         if (records.isEmpty()) {
-            throw new IOException("the other producer has ended");
+            throw new IOException("the throttled producer exited");
         }
         return Long.parseLong(records);
     }
 
-    /** @param bytes a second, or null for no quota */
+    /** Sets a produce quota in bytes per second, or removes it if {@code bytes} is null. */
     private static void limit(Admin admin, String clientId, Double bytes)
             throws ExecutionException, InterruptedException, TimeoutException {
         admin.alterClientQuotas(List.of(new ClientQuotaAlteration(

@@ -4,17 +4,20 @@ import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 
 /**
- * How long records took.
+ * The latencies of a producer workload.
  *
- * @param acknowledged until the broker's answer was there: from the send or, on a schedule, from when the record was due
- * @param late on a schedule, by how much a record was sent after it was due: waiting for memory, or the fault of this machine
+ * @param acknowledged the time from the send, or from the scheduled time, to the acknowledgment
+ * @param late the delay between the scheduled time and the send, caused by a full buffer or a busy machine
  */
 record Times(LatencyRecorder acknowledged, LatencyRecorder late) {
     Times() {
         this(new LatencyRecorder(), new LatencyRecorder());
     }
 
-    /** Adds {@code latencyFrom} (send or due), the percentiles, and those of {@code late} on a schedule. */
+    /**
+     * Adds {@code latencyFrom} (send or due), the latency percentiles and, at a fixed rate, the {@code late}
+     * percentiles.
+     */
     void putInto(ResultLine line, boolean onSchedule) {
         line.put("latencyFrom", onSchedule ? "due" : "send");
         acknowledged.putInto(line, "");

@@ -3,28 +3,29 @@ package io.braid.perf.load;
 import java.util.Arrays;
 
 /**
- * Whether a series grows: the median of the slopes between all pairs (Theil and Sen), which a few wild values do not move. Immutable.
+ * The trend of a series, computed as the median of all pairwise slopes (Theil-Sen), which is robust against outliers.
+ * Immutable.
  *
  * @param perSecond the slope
- * @param growth the slope times the time between the first and the last value that count
+ * @param growth the slope multiplied by the time span of the values used
  */
 record Trend(double perSecond, double growth) {
-    /** Of a series the first third does not count: compilers, caches and pools fill. */
+    /** The first third of a series is ignored, because the JIT, caches and pools are still warming up. */
     private static final int NOT_COUNTED_PART = 3;
 
-    /** Values that a trend needs, those that do not count included. */
+    /** The minimum length of a series, including the ignored values. */
     static final int LEAST_VALUES = 6;
 
     /**
-     * The trend of a series.
+     * Computes the trend of a series.
      *
-     * @param seconds rising
-     * @param values as many
-     * @throws IllegalArgumentException fewer than {@value #LEAST_VALUES}
+     * @param seconds the sample times, ascending
+     * @param values one value per sample time
+     * @throws IllegalArgumentException if there are fewer than {@value #LEAST_VALUES} values
      */
     static Trend of(double[] seconds, double[] values) {
         if (values.length < LEAST_VALUES || seconds.length != values.length) {
-            throw new IllegalArgumentException("no trend of " + values.length + " values");
+            throw new IllegalArgumentException("cannot compute a trend from " + values.length + " values");
         }
         int from = values.length / NOT_COUNTED_PART;
         int count = values.length - from;

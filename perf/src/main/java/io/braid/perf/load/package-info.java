@@ -1,6 +1,7 @@
 /**
- * Loads through Kafka's protocol with either client library, against any broker of it: {@code braid perf produce}, {@code consume},
- * {@code end-to-end}, {@code spread} and {@code soak}. Begin with {@link io.braid.perf.load.ProduceLoadCommand}; docs/internals/measuring.md says how each
- * measures. A command is one thread that sends, with one more where something reads at the same time.
+ * Produce and consume workloads that run with either client library against any Kafka-compatible broker: {@code braid
+ * perf produce}, {@code consume}, {@code end-to-end}, {@code spread} and {@code soak}. Start with
+ * {@link io.braid.perf.load.ProduceLoadCommand}; docs/internals/measuring.md describes the methods. Each command sends
+ * on one thread and uses another to consume concurrently.
  */
 package io.braid.perf.load;

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Braid's own consumer. */
+/** Adapts Braid's consumer. */
 final class BraidLoadConsumer implements LoadConsumer {
     private static final Duration CLOSE = Duration.ofSeconds(5);
 
@@ -25,10 +25,10 @@ final class BraidLoadConsumer implements LoadConsumer {
         this.consumer = consumer;
     }
 
-    /** @throws IllegalArgumentException for settings that it does not know */
+    /** Creates a consumer; throws IllegalArgumentException for unsupported settings. */
     static BraidLoadConsumer of(ConsumerSettings settings) {
         if (!settings.kafkaSettings().isEmpty()) {
-            throw new IllegalArgumentException("Braid's consumer takes no settings of kafka-clients");
+            throw new IllegalArgumentException("Braid's consumer does not accept kafka-clients settings");
         }
         return new BraidLoadConsumer(
                 Consumer.builder(settings.brokers().bootstrap(), Deserializer.bytes(), Deserializer.bytes())

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 
-/** Braid's own producer. */
+/** Adapts Braid's producer. */
 final class BraidLoadProducer implements LoadProducer {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1 << 20;
 
@@ -19,13 +19,13 @@ final class BraidLoadProducer implements LoadProducer {
         this.producer = producer;
     }
 
-    /** @throws IllegalArgumentException for settings that it does not know */
+    /** Creates a producer; throws IllegalArgumentException for unsupported settings. */
     static BraidLoadProducer of(ProducerSettings settings) {
         if (!settings.acks().equals("all") && !settings.acks().equals("-1")) {
-            throw new IllegalArgumentException("Braid's producer knows acks=all only");
+            throw new IllegalArgumentException("Braid's producer supports only acks=all");
         }
         if (!settings.kafkaSettings().isEmpty()) {
-            throw new IllegalArgumentException("Braid's producer takes no settings of kafka-clients");
+            throw new IllegalArgumentException("Braid's producer does not accept kafka-clients settings");
         }
         ProducerBuilder<byte[], byte[]> builder = Producer.builder(
                         settings.brokers().bootstrap(), Serializer.bytes(), Serializer.bytes())

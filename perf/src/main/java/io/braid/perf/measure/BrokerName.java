@@ -5,9 +5,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Tells which broker answers. Stateless; blocks. */
+/** Detects whether a cluster runs Braid or Apache Kafka. Stateless; blocks. */
 public final class BrokerName {
-    /** A feature (KIP-584) that every Apache Kafka of KRaft has since 3.9, and Braid, whose quorum is another, has not. */
+    /**
+     * A KIP-584 feature that Apache Kafka in KRaft mode has reported since 3.9. Braid has a different quorum and does
+     * not report it.
+     */
     private static final String FEATURE_OF_KAFKA = "kraft.version";
 
     private static final int ANSWER_SECONDS = 30;
@@ -15,11 +18,11 @@ public final class BrokerName {
     private BrokerName() {}
 
     /**
-     * {@code braid} or {@code kafka}, as result lines have it.
+     * Returns {@code braid} or {@code kafka}, as used in result lines.
      *
-     * @param admin talks to {@code brokers}
-     * @throws ExecutionException what the brokers said
-     * @throws TimeoutException none answers
+     * @param admin a client connected to {@code brokers}
+     * @throws ExecutionException if the brokers return an error
+     * @throws TimeoutException if no broker responds
      */
     public static String of(Admin admin, Brokers brokers)
             throws ExecutionException, InterruptedException, TimeoutException {
@@ -33,7 +36,7 @@ public final class BrokerName {
                     : "braid";
         } catch (TimeoutException e) {
             throw new TimeoutException(
-                    "no broker at " + brokers.bootstrap() + " answered within " + ANSWER_SECONDS + " s");
+                    "no broker at " + brokers.bootstrap() + " responded within " + ANSWER_SECONDS + " s");
         }
     }
 }

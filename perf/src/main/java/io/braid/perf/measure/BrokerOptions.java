@@ -12,13 +12,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Options that loads on coordinators have in common; a picocli mixin. */
+/** The options that identify the cluster under test; a picocli mixin. */
 public final class BrokerOptions {
 
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT",
-            description = "Any broker. Default: bootstrap.servers of --command-config.")
+            description = "Bootstrap brokers (default: bootstrap.servers of --command-config).")
     private String bootstrap;
 
     @Mixin
@@ -27,14 +27,14 @@ public final class BrokerOptions {
     @Option(
             names = "--broker",
             paramLabel = "NAME",
-            description = "What result lines call the brokers. Default: braid or kafka, whichever answers.")
+            description = "Broker name in result lines (default: braid or kafka, detected).")
     private Optional<String> broker = Optional.empty();
 
     @Option(
             names = "--pid",
             paramLabel = "PID,...",
             split = ",",
-            description = "Of the brokers' processes on this machine: their CPU is reported, and their heap.")
+            description = "Local broker processes whose CPU, memory and file descriptors to report.")
     private List<Long> pids = List.of();
 
     public Brokers brokers() {
@@ -42,20 +42,20 @@ public final class BrokerOptions {
     }
 
     /**
-     * The first address.
+     * Returns the first bootstrap address.
      *
-     * @throws ParameterException it is none
+     * @throws ParameterException if the address has no port
      */
     public InetSocketAddress address(CommandSpec command) {
         String first = brokers().bootstrap().split(",", 2)[0];
         int colon = first.lastIndexOf(':');
         if (colon < 0) {
-            throw new ParameterException(command.commandLine(), "--bootstrap is HOST:PORT");
+            throw new ParameterException(command.commandLine(), "--bootstrap must be HOST:PORT");
         }
         return new InetSocketAddress(first.substring(0, colon), Integer.parseInt(first.substring(colon + 1)));
     }
 
-    /** Of the only broker that is named, after a full collection; empty when there are more, or none. */
+    /** Returns the broker's heap usage after a full GC, or empty unless exactly one pid is given. */
     public Optional<Long> heapAfterGc() throws IOException {
         return pids.size() == 1 ? Optional.of(NodeProcessFigures.heapAfterGc(pids.get(0))) : Optional.empty();
     }
@@ -64,7 +64,7 @@ public final class BrokerOptions {
         return pids;
     }
 
-    /** A line that says which broker it was. */
+    /** Returns a result line that names the broker. */
     public ResultLine line(String workload, Admin admin)
             throws ExecutionException, InterruptedException, TimeoutException {
         return new ResultLine(workload)

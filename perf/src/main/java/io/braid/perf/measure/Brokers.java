@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The brokers that a client is to talk to, and how. Immutable.
+ * The address and connection properties of a cluster. Immutable.
  *
- * @param bootstrap {@code host:port}, several separated by commas
+ * @param bootstrap a comma-separated list of {@code host:port}
  */
 public record Brokers(String bootstrap, ClientProperties properties) {
     public Brokers {
@@ -16,24 +16,24 @@ public record Brokers(String bootstrap, ClientProperties properties) {
         Objects.requireNonNull(properties, "properties");
     }
 
-    /** Without TLS and logins, as nodes listen that tools start. */
+    /** Returns a cluster without TLS or authentication, such as one that the tools start. */
     public static Brokers at(String bootstrap) {
         return new Brokers(bootstrap, ClientProperties.NONE);
     }
 
-    /** Whether there is neither TLS nor a login. */
+    /** Returns whether the connection uses neither TLS nor authentication. */
     public boolean plain() {
         return properties.plain();
     }
 
-    /** Settings for any client of kafka-clients; the map is the caller's own. */
+    /** Returns a new, mutable configuration for any kafka-clients client. */
     public Map<String, Object> forKafka() {
         Map<String, Object> settings = new HashMap<>(properties.forKafka());
         settings.put("bootstrap.servers", bootstrap);
         return settings;
     }
 
-    /** Sets one of Braid's own clients up, all but its bootstrap addresses. */
+    /** Configures a Braid client, except for its bootstrap addresses. */
     public void applyTo(ClientConfig.Builder client) {
         properties.applyTo(client);
     }

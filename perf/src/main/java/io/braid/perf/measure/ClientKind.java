@@ -2,22 +2,22 @@ package io.braid.perf.measure;
 
 import java.util.Locale;
 
-/** Which client library makes a load. */
+/** The client library that generates the load. */
 public enum ClientKind {
     /** kafka-clients, the Java library of Apache Kafka. */
     KAFKA,
-    /** Braid's own: io.braid.client. */
+    /** Braid's client library. */
     BRAID;
 
-    /** As on the command line and in result lines. */
+    /** Returns the name used on the command line and in result lines. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * The library of a name.
+     * Returns the library with the given name.
      *
-     * @throws IllegalArgumentException there is none
+     * @throws IllegalArgumentException if the name is unknown
      */
     public static ClientKind parse(String name) {
         for (ClientKind kind : values()) {
@@ -25,22 +25,22 @@ public enum ClientKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("a client is kafka or braid, not '" + name + "'");
+        throw new IllegalArgumentException("the client must be kafka or braid, not '" + name + "'");
     }
 
     /**
-     * A producer that begins to connect.
+     * Creates a producer.
      *
-     * @throws IllegalArgumentException for settings that the library does not have
+     * @throws IllegalArgumentException if the library does not support a setting
      */
     public LoadProducer producer(ProducerSettings settings) {
         return this == KAFKA ? KafkaLoadProducer.of(settings) : BraidLoadProducer.of(settings);
     }
 
     /**
-     * A consumer that begins to connect.
+     * Creates a consumer.
      *
-     * @throws IllegalArgumentException for settings that the library does not have
+     * @throws IllegalArgumentException if the library does not support a setting
      */
     public LoadConsumer consumer(ConsumerSettings settings) {
         return this == KAFKA ? KafkaLoadConsumer.of(settings) : BraidLoadConsumer.of(settings);

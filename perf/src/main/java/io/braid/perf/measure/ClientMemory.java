@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What this process holds at a moment.
+ * A snapshot of this process's memory usage.
  *
- * @param heapBytes in use; after a full collection only where {@link #afterGc} made it
- * @param directBytes outside of the heap: buffers of the JDK, and Netty's
- * @param rssBytes resident, of the whole process; -1 where /proc does not tell
- * @param threads that live
+ * @param heapBytes the used heap, including garbage unless sampled with {@link #afterGc}
+ * @param directBytes the direct buffers of the JDK and Netty
+ * @param rssBytes the resident set size, or -1 if /proc is unavailable
+ * @param threads the number of live threads
  */
 public record ClientMemory(long heapBytes, long directBytes, long rssBytes, int threads) {
 
-    /** As it is. */
+    /** Returns the current usage. */
     public static ClientMemory now() {
         return new ClientMemory(
                 ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
@@ -27,7 +27,7 @@ public record ClientMemory(long heapBytes, long directBytes, long rssBytes, int 
                 ManagementFactory.getThreadMXBean().getThreadCount());
     }
 
-    /** After a full collection, which this asks for: it stops all threads for as long as that takes. */
+    /** Runs a full GC, which pauses all threads, and returns the usage. */
     public static ClientMemory afterGc() {
         ManagementFactory.getMemoryMXBean().gc();
         return now();
@@ -49,7 +49,7 @@ public record ClientMemory(long heapBytes, long directBytes, long rssBytes, int 
                 .filter(pool -> pool.getName().equals("direct"))
                 .mapToLong(BufferPoolMXBean::getMemoryUsed)
                 .sum();
-        // Netty counts only what it takes past the JDK's own counting; -1 when it does no such thing.
+        // Netty counts only memory that bypasses the JDK's accounting, and returns -1 if it allocates none that way.
         return jdk + Math.max(0, PlatformDependent.usedDirectMemory());
     }
 }

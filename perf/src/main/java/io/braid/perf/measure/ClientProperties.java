@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * How a tool shows brokers who it is: what a file with the properties of a Kafka client says, above all {@code security.protocol}, {@code
- * ssl.*} and {@code sasl.*}. Braid's own clients take these; kafka-clients take all. Immutable.
+ * The contents of a Kafka client properties file, mainly {@code security.protocol}, {@code ssl.*} and {@code sasl.*}.
+ * Braid's clients use only these keys; kafka-clients receives all of them. Immutable.
  */
 public final class ClientProperties {
-    /** PLAINTEXT. */
+    /** No properties, which means PLAINTEXT. */
     public static final ClientProperties NONE = new ClientProperties("", Map.of(), ClientSecurity.NONE);
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -35,10 +35,10 @@ public final class ClientProperties {
     }
 
     /**
-     * Reads the file, and those that it names.
+     * Reads a properties file and the files that it references.
      *
-     * @param file in UTF-8; nothing for an empty name
-     * @throws IllegalArgumentException with one line, when one cannot be read or used
+     * @param file the path of a UTF-8 file, or an empty string for no properties
+     * @throws IllegalArgumentException with a one-line message if a file is unreadable or invalid
      */
     static ClientProperties read(String file) {
         if (file.isEmpty()) {
@@ -65,12 +65,12 @@ public final class ClientProperties {
             return "no such file";
         }
         if (e instanceof CharacterCodingException) {
-            return "it is not in UTF-8";
+            return "the file is not valid UTF-8";
         }
         return e instanceof AccessDeniedException ? "permission denied" : e.toString();
     }
 
-    /** Where they were read; empty when they were not. */
+    /** Returns the path of the file, or an empty string if there is none. */
     public String file() {
         return file;
     }

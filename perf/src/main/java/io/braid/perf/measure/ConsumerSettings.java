@@ -4,11 +4,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * How a consumer is to be. Immutable.
+ * The settings of a consumer. Immutable.
  *
- * @param brokers to read from
- * @param clientId in the header of requests
- * @param kafkaSettings of kafka-clients, over all others; Braid's consumer takes none
+ * @param kafkaSettings overrides for kafka-clients; must be empty for Braid's consumer
  */
 public record ConsumerSettings(Brokers brokers, String clientId, Map<String, String> kafkaSettings) {
     public ConsumerSettings {
@@ -16,7 +14,7 @@ public record ConsumerSettings(Brokers brokers, String clientId, Map<String, Str
         kafkaSettings = Map.copyOf(kafkaSettings);
     }
 
-    /** The libraries' defaults. */
+    /** Returns the libraries' default settings. */
     public static ConsumerSettings of(Brokers brokers) {
         return new ConsumerSettings(brokers, "braid-perf", Map.of());
     }

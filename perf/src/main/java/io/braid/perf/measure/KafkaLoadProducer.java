@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** kafka-clients. */
+/** Adapts the kafka-clients producer. */
 final class KafkaLoadProducer implements LoadProducer {
     private final KafkaProducer<byte[], byte[]> producer;
 
@@ -32,7 +32,7 @@ final class KafkaLoadProducer implements LoadProducer {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the same
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback receives the result.
     public void send(String topic, int partition, byte[] value, Completion completion) {
         Integer named = partition == ANY_PARTITION ? null : (Integer) partition;
         producer.send(new ProducerRecord<>(topic, named, null, value), completion);

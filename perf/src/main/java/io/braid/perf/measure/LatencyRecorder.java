@@ -6,8 +6,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * How long things took: a histogram of nanoseconds with three digits (HdrHistogram), from 1 us to an hour. Any thread records,
- * without waiting; one thread reads.
+ * A latency histogram (HdrHistogram) from 1 us to one hour, with three significant digits. Any thread may record
+ * without blocking; one thread reads.
  */
 public final class LatencyRecorder {
     private static final int DIGITS = 3;
@@ -18,12 +18,12 @@ public final class LatencyRecorder {
     private final Histogram total = new Histogram(LEAST_NS, MOST_NS, DIGITS);
     private Histogram interval;
 
-    /** A time below zero counts as zero, one above an hour as an hour. */
+    /** Records a latency, clamped to the range from zero to one hour. */
     public void record(long tookNs) {
         recorder.recordValue(Math.max(0, Math.min(MOST_NS, tookNs)));
     }
 
-    /** Adds what was recorded since the last call. */
+    /** Merges the values recorded since the previous call. */
     private void collect() {
         interval = recorder.getIntervalHistogram(interval);
         total.add(interval);
@@ -35,9 +35,9 @@ public final class LatencyRecorder {
     }
 
     /**
-     * In ms; NaN if nothing was recorded.
+     * Returns a percentile in milliseconds, or NaN if nothing was recorded.
      *
-     * @param percent above 0 and up to 100
+     * @param percent a value above 0 and at most 100
      */
     public double percentileMs(double percent) {
         collect();
@@ -45,10 +45,10 @@ public final class LatencyRecorder {
     }
 
     /**
-     * Adds {@code p50Ms}, {@code p90Ms}, {@code p99Ms}, {@code p999Ms}, {@code p9999Ms}, {@code maxMs}, {@code meanMs} and {@code
-     * latencies}, how many there are; null each if none.
+     * Adds {@code p50Ms}, {@code p90Ms}, {@code p99Ms}, {@code p999Ms}, {@code p9999Ms}, {@code maxMs} and
+     * {@code meanMs}, which are null if nothing was recorded, and the count {@code latencies}.
      *
-     * @param prefix of the names, empty or a word: {@code ack} gives {@code ackP50Ms}
+     * @param prefix an optional name prefix: {@code ack} yields {@code ackP50Ms}
      */
     public void putInto(ResultLine line, String prefix) {
         collect();

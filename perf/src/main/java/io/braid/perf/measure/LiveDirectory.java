@@ -10,11 +10,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The directory of a broker that runs: files come and go while it is looked through. Stateless; blocks. */
+/**
+ * Lists the directory of a running broker, in which files may be created and deleted concurrently. Stateless; blocks.
+ */
 public final class LiveDirectory {
     private LiveDirectory() {}
 
-    /** The lengths of all files below a directory, space that was allocated ahead included. */
+    /** Returns the sizes of all files under a directory, including preallocated space. */
     public static SortedMap<Path, Long> files(Path directory) throws IOException {
         SortedMap<Path, Long> lengths = new TreeMap<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
@@ -29,7 +31,7 @@ public final class LiveDirectory {
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
                 if (e instanceof NoSuchFileException && !file.equals(directory)) {
-                    return FileVisitResult.CONTINUE; // deleted since it was listed
+                    return FileVisitResult.CONTINUE; // The file was deleted after it was listed.
                 }
                 throw e;
             }
@@ -37,7 +39,7 @@ public final class LiveDirectory {
         return lengths;
     }
 
-    /** Their sum. */
+    /** Returns the total size of all files under a directory. */
     public static long bytes(Path directory) throws IOException {
         return files(directory).values().stream().mapToLong(Long::longValue).sum();
     }

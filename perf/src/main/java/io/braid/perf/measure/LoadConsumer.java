@@ -8,72 +8,72 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A consumer of either library, reduced to what the tools need; see {@link ClientKind#consumer}. Owned by one thread. Errors are
- * KafkaExceptions; a position that is not in the log is an OffsetOutOfRangeException.
+ * The consumer operations that the tools need, for either library; see {@link ClientKind#consumer}. Errors are thrown
+ * as KafkaException, and a position outside the log as OffsetOutOfRangeException. Owned by one thread.
  */
 public interface LoadConsumer extends AutoCloseable {
     /**
-     * One of kafka-clients that was made elsewhere, and is closed with this.
+     * Wraps and takes ownership of a kafka-clients consumer.
      *
-     * @param leaves whether it leaves its group when it is closed; else the group notices by the session timeout
+     * @param leaves whether closing leaves the group, rather than letting the session time out
      */
     static LoadConsumer of(KafkaConsumer<byte[], byte[]> consumer, boolean leaves) {
         return new KafkaLoadConsumer(consumer, leaves);
     }
 
-    /** One of Braid's that was made elsewhere, and is closed with this. */
+    /** Wraps and takes ownership of a Braid consumer. */
     static LoadConsumer of(Consumer<byte[], byte[]> consumer) {
         return new BraidLoadConsumer(consumer);
     }
 
-    /** Reads these, and no others; each needs a position. */
+    /** Replaces the assignment. The caller must then set a position for each partition. */
     void assign(Collection<TopicPartition> partitions);
 
     void seek(TopicPartition partition, long offset);
 
     void seekToBeginning(Collection<TopicPartition> partitions);
 
-    /** Reads these from their beginnings on, and no others. */
+    /** Replaces the assignment and seeks to the beginning of each partition. */
     default void assignFromBeginning(Collection<TopicPartition> partitions) {
         assign(partitions);
         seekToBeginning(partitions);
     }
 
-    /** Takes part in the group that it was made for. */
+    /** Subscribes to a topic as a member of the configured group. */
     void subscribe(String topic, Assignments assignments);
 
     /**
-     * Waits for records and passes them on, in the order of each partition.
+     * Waits for records and passes them to the visitor in partition order.
      *
-     * @param timeout how long it waits when there are none
-     * @return how many came
+     * @param timeout the maximum wait if no records are available
+     * @return the number of records
      */
     int poll(Duration timeout, RecordVisitor visitor);
 
     /**
-     * Commits and waits for it, ten seconds at most.
+     * Commits synchronously, waiting at most ten seconds.
      *
-     * @param nextOffsets offsets that are read next
+     * @param nextOffsets the offsets of the next records to read
      */
     void commit(Map<TopicPartition, Long> nextOffsets);
 
-    /** The offsets behind the last record that may be read. */
+    /** Returns the offset after the last readable record of each partition. */
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
 
     @Override
     void close();
 
-    /** Gets records, on the thread that polls. */
+    /** Receives records on the polling thread. */
     @FunctionalInterface
     interface RecordVisitor {
         void onRecord(String topic, int partition, long offset, byte[] value);
     }
 
-    /** Hears of assignments, within poll and close. */
+    /** Receives assignment changes during poll and close. */
     interface Assignments {
         void onAssigned(Collection<TopicPartition> partitions);
 
-        /** Given up in order, or lost. */
+        /** Called when partitions are revoked or lost. */
         void onRevoked(Collection<TopicPartition> partitions);
     }
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Options that loads have in common; a picocli mixin. Each list of numbers means a run, and a result line, for each of them. */
+/** The options common to the produce and consume workloads; a picocli mixin. */
 public final class LoadOptions {
     @Option(
             names = "--bootstrap",
@@ -22,7 +22,7 @@ public final class LoadOptions {
             names = "--client",
             paramLabel = "kafka|braid",
             defaultValue = "kafka",
-            description = "The library: kafka-clients, or Braid's own (default: ${DEFAULT-VALUE}).")
+            description = "Client library: kafka-clients or Braid's (default: ${DEFAULT-VALUE}).")
     private String client;
 
     @Option(
@@ -38,7 +38,7 @@ public final class LoadOptions {
             description = "Of the brokers' processes on this machine: their CPU, memory and descriptors are reported.")
     private List<Long> pids = List.of();
 
-    @Option(names = "--size", defaultValue = "1024", description = "Bytes of a value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
@@ -46,59 +46,60 @@ public final class LoadOptions {
             paramLabel = "N,...",
             split = ",",
             defaultValue = "16",
-            description = "Partitions; a run for each number (default: ${DEFAULT-VALUE}).")
+            description = "Partition counts, one run each (default: ${DEFAULT-VALUE}).")
     private List<Integer> partitions;
 
     @Option(
             names = "--per-topic",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Partitions of a topic; 0 for all in one topic (default: ${DEFAULT-VALUE}). Apache Kafka"
-                    + " refuses 10,000 in one.")
+            description = "Partitions per topic; 0 uses a single topic. Apache Kafka rejects 10,000 (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int perTopic;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Of each partition; min.insync.replicas is one less, but 1 at least (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description =
+                    "Replication factor; min.insync.replicas is one less, but at least 1 (default: ${DEFAULT-VALUE}).")
     private int replicas;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "Measured (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "15", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "Before each measurement, with the same load (default: ${DEFAULT-VALUE}). Replicated brokers"
-                    + " compile for 45 to 60 s.")
+            description = "Warm-up time before each measurement. With replication, brokers need 45 to 60 s for JIT"
+                    + " compilation (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
-    @Option(names = "--reps", paramLabel = "N", defaultValue = "1", description = "Times each (default: 1).")
+    @Option(
+            names = "--reps",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Repetitions (default: ${DEFAULT-VALUE}).")
     private int reps;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Records a second, on a fixed schedule; 0 for as many as it can (default: ${DEFAULT-VALUE}).")
+            description = "Records per second; 0 means unlimited (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(
-            names = "--topic",
-            paramLabel = "NAME",
-            description = "Beginning of the topics' names. Default: perf and a number of this run.")
+    @Option(names = "--topic", paramLabel = "NAME", description = "Topic name prefix (default: perf and a run id).")
     private Optional<String> topic = Optional.empty();
 
-    @Option(names = "--keep", description = "Does not delete the topics at the end.")
+    @Option(names = "--keep", description = "Keep the topics after the run.")
     private boolean keep;
 
     /**
-     * Looks at all of them together.
+     * Validates the options.
      *
-     * @throws ParameterException naming what is out of range
+     * @throws ParameterException if an option is out of range
      */
     public void validate(CommandSpec command) {
         try {
@@ -106,11 +107,11 @@ public final class LoadOptions {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }
-        require(command, size >= RecordValues.LEAST_BYTES, "--size is at least " + RecordValues.LEAST_BYTES);
-        require(command, partitions.stream().allMatch(n -> n >= 1), "--partitions are at least 1");
-        require(command, perTopic >= 0 && replicas >= 1, "--per-topic is at least 0, --replicas 1");
-        require(command, seconds >= 1 && warmUpSeconds >= 0, "--seconds is at least 1, --warm-up 0");
-        require(command, reps >= 1 && rate >= 0, "--reps is at least 1, --rate 0");
+        require(command, size >= RecordValues.LEAST_BYTES, "--size must be at least " + RecordValues.LEAST_BYTES);
+        require(command, partitions.stream().allMatch(n -> n >= 1), "--partitions must be at least 1");
+        require(command, perTopic >= 0 && replicas >= 1, "--per-topic must be at least 0, and --replicas at least 1");
+        require(command, seconds >= 1 && warmUpSeconds >= 0, "--seconds must be at least 1, and --warm-up at least 0");
+        require(command, reps >= 1 && rate >= 0, "--reps must be at least 1, and --rate at least 0");
     }
 
     private static void require(CommandSpec command, boolean good, String otherwise) {
@@ -144,7 +145,7 @@ public final class LoadOptions {
         return partitions;
     }
 
-    /** At most all of them. */
+    /** Returns the number of partitions per topic, capped at the total. */
     public int perTopic(int partitionsOfAll) {
         return perTopic == 0 ? partitionsOfAll : Math.min(perTopic, partitionsOfAll);
     }
@@ -165,12 +166,12 @@ public final class LoadOptions {
         return reps;
     }
 
-    /** Records a second; 0 for as many as it can. */
+    /** Returns the records per second, or 0 for unlimited. */
     public int rate() {
         return rate;
     }
 
-    /** A load that is nothing without a rate takes this one if none was given; to be called before anything asks. */
+    /** Sets the rate if none was given, for workloads that need one. Must be called before the rate is read. */
     public void rateOtherwise(int recordsPerSecond) {
         rate = rate == 0 ? recordsPerSecond : rate;
     }
@@ -179,7 +180,7 @@ public final class LoadOptions {
         return topic;
     }
 
-    /** The options by which another process gets this client and size of records, and topics that there are. */
+    /** Returns the arguments that pass the client library, the record size and existing topics to a child process. */
     public List<String> naming(LoadTopics topics) {
         return List.of(
                 "--client",
@@ -194,7 +195,7 @@ public final class LoadOptions {
                 Integer.toString(topics.perTopic()));
     }
 
-    /** The topics of {@link #naming}, in that other process. */
+    /** Returns, in the child process, the topics passed by {@link #naming}. */
     public LoadTopics named() {
         int all = partitions().get(0);
         return new LoadTopics(topic().orElseThrow(), all, perTopic(all), replicas());

@@ -8,49 +8,52 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
- * A producer of either library, reduced to what loads need; see {@link ClientKind#producer}. Records have no key. Thread-safe as far as
- * the libraries are: any thread may send.
+ * The producer operations that the tools need, for either library; see {@link ClientKind#producer}. Records have no
+ * key. Any thread may send.
  */
 public interface LoadProducer extends AutoCloseable {
-    /** One of kafka-clients that was made elsewhere, and is closed with this. */
+    /** Wraps and takes ownership of a kafka-clients producer. */
     static LoadProducer of(KafkaProducer<byte[], byte[]> producer) {
         return new KafkaLoadProducer(producer);
     }
 
-    /** One of Braid's that was made elsewhere, and is closed with this. */
+    /** Wraps and takes ownership of a Braid producer. */
     static LoadProducer of(Producer<byte[], byte[]> producer) {
         return new BraidLoadProducer(producer);
     }
 
-    /** Leaves the choice of the partition to the library: sticky in both. */
+    /** Leaves partitioning to the library. Both libraries use sticky partitioning. */
     int ANY_PARTITION = -1;
 
     /**
-     * Sends a record; waits for memory, and for a topic that is not known yet, as long as the settings say.
+     * Sends a record. Blocks up to the configured limit for buffer memory or topic metadata.
      *
-     * @param partition or {@link #ANY_PARTITION}
-     * @param value is read before this returns, and may be used again then
-     * @param completion hears what came of it, once; an object of this type goes to the library as it is, so that one without state may
-     *     serve all sends and costs nothing
+     * @param partition the partition, or {@link #ANY_PARTITION}
+     * @param value the value, which may be reused once this method returns
+     * @param completion called once with the outcome; it is passed to the library unwrapped, so a stateless
+     *     instance can serve all sends without allocation
      */
     void send(String topic, int partition, byte[] value, Completion completion);
 
-    /** Returns when the outcome of everything that was sent is known. */
+    /** Waits until all sent records have completed. */
     void flush();
 
-    /** How many partitions a topic has; learns the topic if need be, so that later sends do not wait for that. */
+    /**
+     * Returns the partition count of a topic. Fetches its metadata if necessary, so that later sends do not wait for
+     * it.
+     */
     int partitionCount(String topic);
 
-    /** Memory that records hold now, in bytes. */
+    /** Returns the bytes of buffer memory in use. */
     long bufferedBytes();
 
-    /** What the library says of itself so far, for result lines: {@code batchBytesMean} where it tells. */
+    /** Returns library metrics for result lines: {@code batchBytesMean}, if available. */
     Map<String, Double> figures();
 
     /**
-     * Ends it. What is not acknowledged in time fails.
+     * Closes the producer and fails records that are not acknowledged in time.
      *
-     * @param limit zero gives up what is on its way
+     * @param limit the timeout; zero abandons in-flight records
      */
     void close(Duration limit);
 
@@ -59,14 +62,14 @@ public interface LoadProducer extends AutoCloseable {
         close(Duration.ofSeconds(30));
     }
 
-    /** Hears how a send ended, on a thread of the library: must be quick. It is a callback of both libraries. */
+    /** A send callback for both libraries. It runs on a library thread and must not block. */
     @FunctionalInterface
     interface Completion extends Callback, io.braid.client.producer.SendCallback {
         /**
          * Called once for each record.
          *
-         * @param offset or -1 when it failed, or is not known
-         * @param failure null when it is acknowledged
+         * @param offset the offset, or -1 if it is unknown or the send failed
+         * @param failure the error, or null on success
          */
         void done(long offset, Exception failure);
 

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 
-/** What a load needs of the cluster beside its clients: topics, and the name of what answers. Owned by one thread; blocks. */
+/** Creates and deletes the topics of a workload, and identifies the broker. Owned by one thread; blocks. */
 public final class LoadSession implements AutoCloseable {
     private static final int CALL_MS = 300_000;
 
@@ -17,11 +17,11 @@ public final class LoadSession implements AutoCloseable {
     private int topicsMade;
 
     /**
-     * Connects.
+     * Connects to the cluster.
      *
-     * @param what beginning of the topics' names unless the options name one
-     * @throws ExecutionException what the brokers said
-     * @throws TimeoutException none answers
+     * @param what the workload name, used in the default topic prefix
+     * @throws ExecutionException if the brokers return an error
+     * @throws TimeoutException if no broker responds
      */
     public LoadSession(LoadOptions options, String what)
             throws ExecutionException, InterruptedException, TimeoutException {
@@ -45,12 +45,12 @@ public final class LoadSession implements AutoCloseable {
         return admin;
     }
 
-    /** {@code braid}, {@code kafka}, or what the options say. */
+    /** Returns {@code braid}, {@code kafka} or the value of {@code --broker}. */
     public String broker() {
         return broker;
     }
 
-    /** New topics that take records: made, and settled. */
+    /** Creates topics and waits until they accept writes. */
     public LoadTopics create(int partitions) throws ExecutionException, InterruptedException, TimeoutException {
         LoadTopics topics = new LoadTopics(
                 prefix + "-" + topicsMade++, partitions, options.perTopic(partitions), options.replicas());
@@ -59,7 +59,7 @@ public final class LoadSession implements AutoCloseable {
         return topics;
     }
 
-    /** Deletes them, unless the options say that they are to stay. */
+    /** Deletes the topics unless {@code --keep} is set. */
     public void delete(LoadTopics topics) throws ExecutionException, InterruptedException, TimeoutException {
         if (!options.keep()) {
             topics.delete(admin);
@@ -67,8 +67,8 @@ public final class LoadSession implements AutoCloseable {
     }
 
     /**
-     * A line with what was done: workload, broker, client, size, partitions, partitionsPerTopic, replicas, rate (0: as many as it can),
-     * rep.
+     * Returns a result line with the parameters of the run: workload, broker, client, size, partitions,
+     * partitionsPerTopic, replicas, rate (0 for unlimited) and rep.
      */
     public ResultLine line(String workload, LoadTopics topics, int rep) {
         return new ResultLine(workload)

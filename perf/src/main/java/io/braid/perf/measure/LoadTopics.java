@@ -11,27 +11,31 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Partitions numbered from 0, in topics of one load: {@code PREFIX-0}, {@code PREFIX-1} ... Immutable; calls that ask brokers block, up
- * to five minutes a request.
+ * The topics of one workload, named {@code PREFIX-0}, {@code PREFIX-1} and so on. A global index from 0 identifies each
+ * partition. Immutable; admin calls block for up to five minutes per request.
  *
- * @param prefix of the topics' names
- * @param partitions of all topics together
- * @param perTopic partitions of each topic but the last, which has what is left
- * @param replicas of each partition
+ * @param prefix the topic name prefix
+ * @param partitions the total partition count
+ * @param perTopic the partition count of each topic except the last, which has the remainder
+ * @param replicas the replication factor
  */
 public record LoadTopics(String prefix, int partitions, int perTopic, int replicas) {
-    /** Partitions in one request: Apache Kafka's controller takes 10,000 records in an answer, at most. */
+    /**
+     * The maximum number of partitions per request. Apache Kafka's controller writes at most 10,000 records for one
+     * request.
+     */
     private static final int MOST_IN_A_REQUEST = 2_000;
 
     private static final long CALL_SECONDS = 300;
 
     public LoadTopics {
         if (partitions < 1 || perTopic < 1 || replicas < 1) {
-            throw new IllegalArgumentException("no partitions: " + partitions + " " + perTopic + " " + replicas);
+            throw new IllegalArgumentException(
+                    "partition and replica counts must be positive: " + partitions + " " + perTopic + " " + replicas);
         }
     }
 
-    /** How many topics there are. */
+    /** Returns the number of topics. */
     public int topics() {
         return (partitions + perTopic - 1) / perTopic;
     }
@@ -40,17 +44,17 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         return prefix + "-" + number;
     }
 
-    /** The topic of a partition by its number among all. */
+    /** Returns the topic that contains the partition with the given global index. */
     public String topicOf(int index) {
         return topic(index / perTopic);
     }
 
-    /** A partition's number within its topic, by its number among all. */
+    /** Converts a global index to the partition number within its topic. */
     public int partitionOf(int index) {
         return index % perTopic;
     }
 
-    /** Partitions of one topic. */
+    /** Returns the partition count of one topic. */
     public int partitionsOf(int topic) {
         return Math.min(perTopic, partitions - topic * perTopic);
     }
@@ -68,10 +72,10 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
     }
 
     /**
-     * Makes the topics; they need not take records yet when this returns, see {@link PartitionReadiness}.
+     * Creates the topics. They may not accept writes yet on return; see {@link PartitionReadiness}.
      *
-     * @throws ExecutionException what the brokers said
-     * @throws TimeoutException no answer
+     * @throws ExecutionException if the brokers return an error
+     * @throws TimeoutException if no broker responds
      */
     public void create(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
         Map<String, String> configs =
@@ -90,7 +94,7 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         admin.createTopics(request).all().get(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Removes the topics; the arguments of errors are those of {@link #create}. */
+    /** Deletes the topics. */
     public void delete(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
         List<String> request = new ArrayList<>();
         int inRequest = 0;

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What processes take, from /proc and jcmd: Linux, and the same user. Stateless; blocks. */
+/**
+ * Reads the resource usage of processes from /proc and jcmd. Requires Linux and processes of the same user. Stateless;
+ * blocks.
+ */
 public final class NodeProcessFigures {
     private NodeProcessFigures() {}
 
-    /** CPU time that a process has used, all threads, in ms; -1 when it is gone. */
+    /** Returns the total CPU time of a process in milliseconds, or -1 if it has exited. */
     public static long cpuMs(long pid) {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().totalCpuDuration())
@@ -24,14 +27,14 @@ public final class NodeProcessFigures {
                 .orElse(-1L);
     }
 
-    /** CPU seconds, user and system, of all these processes together; one that is gone counts nothing. */
+    /** Returns the total user and system CPU seconds of the processes, ignoring those that have exited. */
     public static double cpuSeconds(List<Long> pids) {
         return pids.stream().mapToLong(pid -> Math.max(0, cpuMs(pid))).sum() / 1e3;
     }
 
     /**
-     * Of one process: {@code rssBytes}, {@code rssAnonBytes}, {@code threads}, {@code fds}, {@code maps}, {@code dataFileMaps} (of
-     * shards), {@code voluntarySwitches} and {@code involuntarySwitches} of all threads that live.
+     * Returns {@code rssBytes}, {@code rssAnonBytes}, {@code threads}, {@code fds}, {@code maps}, {@code dataFileMaps}
+     * (mapped shard files), and the {@code voluntarySwitches} and {@code involuntarySwitches} of the live threads.
      */
     public static Map<String, Long> process(long pid) throws IOException {
         Path proc = Path.of("/proc", Long.toString(pid));
@@ -57,7 +60,7 @@ public final class NodeProcessFigures {
         return figures;
     }
 
-    /** The figures of {@link #process} of several processes, added up. */
+    /** Returns the sums of {@link #process} over several processes. */
     public static Map<String, Long> processes(List<Long> pids) throws IOException {
         Map<String, Long> sum = new LinkedHashMap<>();
         for (long pid : pids) {
@@ -78,10 +81,10 @@ public final class NodeProcessFigures {
             try {
                 status = Files.readAllLines(thread.resolve("status"));
             } catch (NoSuchFileException e) {
-                continue; // it ended meanwhile
+                continue; // The thread has exited.
             } catch (IOException e) {
                 if (!Files.exists(thread)) {
-                    continue; // likewise: "no such process"
+                    continue; // An exited thread can also cause "no such process".
                 }
                 throw e;
             }
@@ -102,8 +105,8 @@ public final class NodeProcessFigures {
     }
 
     /**
-     * CPU seconds that the whole machine has used since it started, idle and waiting for disks left out. With what broker and client
-     * used taken off, the rest tells how quiet the machine was. NaN where there is no /proc/stat.
+     * Returns the machine's CPU seconds since boot, excluding idle and I/O wait time, or NaN without /proc/stat.
+     * Subtracting the broker and client CPU time yields the background load.
      */
     public static double machineCpuSeconds() {
         try (Stream<String> lines = Files.lines(Path.of("/proc/stat"))) {
@@ -118,23 +121,23 @@ public final class NodeProcessFigures {
         }
     }
 
-    /** user, nice, system, irq, softirq, steal of the first line of /proc/stat. */
+    /** The user, nice, system, irq, softirq and steal fields in the first line of /proc/stat. */
     private static final int[] BUSY_FIELDS = {1, 2, 3, 6, 7, 8};
 
     private static final double TICKS_PER_SECOND = 100;
 
     /**
-     * Bytes of heap that are alive in a JVM after a full collection, which this asks for.
+     * Triggers a full GC in a JVM and returns its live heap in bytes.
      *
-     * @throws IOException the process is no JVM of this user, or gone
+     * @throws IOException if the process has exited or is not a JVM of this user
      */
     public static long heapAfterGc(long pid) throws IOException {
         String text = jcmd(pid, "GC.class_histogram");
         String total = text.lines()
                 .filter(line -> line.startsWith("Total"))
                 .findFirst()
-                .orElseThrow(() ->
-                        new IOException("jcmd said: " + text.lines().findFirst().orElse("nothing")));
+                .orElseThrow(() -> new IOException(
+                        "unexpected jcmd output: " + text.lines().findFirst().orElse("nothing")));
         return Long.parseLong(total.trim().split("\\s+", -1)[2]);
     }
 

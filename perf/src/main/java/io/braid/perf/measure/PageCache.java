@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the kernel keeps of brokers' files in memory. Linux, with GNU's coreutils. Stateless; blocks. */
+/**
+ * Evicts broker files from the page cache and measures disk reads. Requires Linux and GNU coreutils. Stateless; blocks.
+ */
 public final class PageCache {
-    /** Files may go meanwhile. */
+    /** The eviction script, which tolerates files that are deleted concurrently. */
     private static final String EVICT =
             "for file; do sync \"$file\" && dd if=\"$file\" iflag=nocache count=0 status=none || [ ! -e \"$file\" ] || exit; done";
 
@@ -16,7 +18,7 @@ public final class PageCache {
 
     private PageCache() {}
 
-    /** Has the files below a directory written to the disk and dropped from memory, but for pages that a process has mapped. */
+    /** Flushes the files under a directory and evicts them from the page cache, except for mapped pages. */
     public static void evict(Path directory) throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder("sh", "-c", EVICT, "evict").redirectErrorStream(true);
         LiveDirectory.files(directory).keySet().forEach(file -> command.command()
@@ -24,11 +26,11 @@ public final class PageCache {
         Process process = command.start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("the files of " + directory + " cannot be dropped from memory: " + said.strip());
+            throw new IOException("cannot evict the files in " + directory + " from the page cache: " + said.strip());
         }
     }
 
-    /** Bytes that processes have had to read from disks since they began. */
+    /** Returns the bytes that the processes have read from disk since they started. */
     public static long missedBytes(List<Long> pids) throws IOException {
         long bytes = 0;
         for (long pid : pids) {

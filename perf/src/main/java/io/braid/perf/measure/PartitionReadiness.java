@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Waits until new partitions take records, by writing one of one byte, without idempotence, to each of them, or to ten thousand of the
- * last topic, evenly, where there are very many: brokers learn of topics in order.
+ * Waits until new partitions accept writes, by sending a one-byte probe record to each without idempotence. With more
+ * than 10,000 partitions, it probes an even sample of the last topic, because brokers learn of topics in order.
  *
- * <p>Apache Kafka names a leader before it takes writes (KAFKA-15591), and a producer with idempotence that begins in that moment may
- * lose its first batch and then fail for ever with an unexpected sequence. Loads must not begin there. Stateless; blocks.
+ * <p>Apache Kafka reports a leader before the leader accepts writes (KAFKA-15591). An idempotent producer that starts
+ * in this window can lose its first batch and then fail permanently with an out-of-order sequence. Stateless; blocks.
  */
 public final class PartitionReadiness {
     private static final int MOST = 10_000;
@@ -19,10 +19,10 @@ public final class PartitionReadiness {
     private PartitionReadiness() {}
 
     /**
-     * Returns when they take records.
+     * Waits until the topics accept writes.
      *
-     * @return seconds that it took
-     * @throws KafkaException the first error that a producer gave
+     * @return the seconds waited
+     * @throws KafkaException with the first send error
      */
     public static double settle(Brokers brokers, LoadTopics topics) {
         long startedNs = System.nanoTime();
@@ -42,12 +42,12 @@ public final class PartitionReadiness {
             producer.flush();
         }
         if (failed.get() != null) {
-            throw new KafkaException("new partitions take no records", failed.get());
+            throw new KafkaException("the new partitions do not accept records", failed.get());
         }
         return (System.nanoTime() - startedNs) / 1e9;
     }
 
-    /** kafka-clients hold some hundred bytes for each partition of a topic; that of Braid is for brokers that can have so many. */
+    /** Uses Braid's producer for very large topics, because kafka-clients needs several hundred bytes per partition. */
     private static LoadProducer producer(Brokers brokers, LoadTopics topics) {
         ProducerSettings settings = ProducerSettings.of(brokers);
         if (topics.perTopic() >= MANY_IN_A_TOPIC) {

@@ -5,19 +5,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * How a producer is to be, in the terms of both libraries. Immutable.
+ * The settings of a producer of either library. Immutable.
  *
- * @param brokers to write to
- * @param clientId in the header of requests
- * @param batchBytes largest batch
- * @param lingerMs how long a batch may wait to become fuller. Braid's producer waits only while another request is on its way, as is
- *     its default; zero is no waiting in both
+ * @param batchBytes the maximum batch size
+ * @param lingerMs the maximum time to wait for a batch to fill; Braid's producer waits only while another request
+ *     is in flight, and zero disables waiting in both
  * @param compression none, gzip, snappy, lz4 or zstd
- * @param bufferBytes memory for records that are not acknowledged yet
- * @param acks all, 1 or 0; Braid's producer knows all only
- * @param deliveryTimeout from a send to its failure
- * @param maxBlock how long a send may wait for memory or a topic
- * @param kafkaSettings of kafka-clients, over all others; Braid's producer takes none
+ * @param bufferBytes the memory for unacknowledged records
+ * @param acks all, 1 or 0; Braid's producer supports only all
+ * @param deliveryTimeout the time after which a send fails
+ * @param maxBlock the maximum time that a send waits for memory or metadata
+ * @param kafkaSettings overrides for kafka-clients; must be empty for Braid's producer
  */
 public record ProducerSettings(
         Brokers brokers,
@@ -36,7 +34,7 @@ public record ProducerSettings(
         kafkaSettings = Map.copyOf(kafkaSettings);
     }
 
-    /** 128 KB batches, linger 5 ms, 64 MiB, acks=all, five minutes for whatever may take long. */
+    /** Returns the defaults: 128 KB batches, 5 ms linger, a 64 MiB buffer, acks=all and five-minute timeouts. */
     public static ProducerSettings of(Brokers brokers) {
         return new ProducerSettings(
                 brokers,
@@ -51,7 +49,6 @@ public record ProducerSettings(
                 Map.of());
     }
 
-    /** The same for a client that brokers know by another name. */
     public ProducerSettings withClientId(String id) {
         return new ProducerSettings(
                 brokers,
@@ -66,7 +63,6 @@ public record ProducerSettings(
                 kafkaSettings);
     }
 
-    /** The same with other settings for kafka-clients. */
     public ProducerSettings withKafkaSettings(Map<String, String> settings) {
         return new ProducerSettings(
                 brokers,

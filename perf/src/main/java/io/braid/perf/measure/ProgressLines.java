@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** Says every second on standard error how far something is, from a thread of its own. Immutable. */
+/** Prints progress to standard error once per second, from a dedicated thread. Immutable. */
 public final class ProgressLines {
     private static final long INTERVAL_MS = 1_000;
 
@@ -12,17 +12,17 @@ public final class ProgressLines {
     private final String what;
     private final Supplier<String> now;
 
-    /** What is done meanwhile. */
+    /** The task whose progress is reported. */
     @FunctionalInterface
     public interface Work<E extends Exception> {
         void run() throws E;
     }
 
     /**
-     * Says nothing yet.
+     * Creates a reporter.
      *
-     * @param what before each line
-     * @param now the state in words, asked by any thread
+     * @param what the prefix of each line
+     * @param now describes the current progress; must be thread-safe
      */
     public ProgressLines(PrintWriter err, String what, Supplier<String> now) {
         this.err = err;
@@ -30,7 +30,7 @@ public final class ProgressLines {
         this.now = now;
     }
 
-    /** Does the work on this thread, and says how far it is until it ends, in whichever way. */
+    /** Runs the task on the calling thread and reports progress until it returns or throws. */
     public <E extends Exception> void during(Work<E> work) throws E {
         Thread thread = new Thread(this::say, "perf-progress");
         thread.setDaemon(true);

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Whether what is read is what was written: values with the sequences 0, 1, 2 ... of one producer, spread over partitions in any way.
- * Within a partition they must rise; all together their number and their sum must be right, so that one too few, too many, or twice is
- * noticed. Owned by one thread; holds a number for each partition.
+ * Verifies the sequence numbers 0, 1, 2, ... that one producer spread over partitions in any way. They must increase
+ * within each partition, and their count and sum must match, which detects missing, extra and duplicate records. Stores
+ * one number per partition. Owned by one thread.
  */
 public final class ReceivedSequences {
     private final Map<String, long[]> lastByTopic = new HashMap<>();
@@ -18,13 +18,13 @@ public final class ReceivedSequences {
     private long notRising;
 
     /**
-     * A record was read.
+     * Registers a consumed record.
      *
-     * @param sequence of it, from 0
+     * @param sequence its sequence number, starting at 0
      */
     public void onRecord(String ofTopic, int partition, long sequence) {
         long[] lastHere = last(ofTopic, partition);
-        if (sequence < lastHere[partition]) { // kept plus one: zero is none
+        if (sequence < lastHere[partition]) { // Stored plus one, so that zero means no record yet.
             notRising++;
         }
         lastHere[partition] = Math.max(lastHere[partition], sequence + 1);
@@ -48,15 +48,15 @@ public final class ReceivedSequences {
         return received;
     }
 
-    /** Records that came after one of their partition with a higher or the same sequence: repeated, or out of order. */
+    /** Returns the number of records that were duplicates or out of order within their partition. */
     public long notRising() {
         return notRising;
     }
 
     /**
-     * What is wrong, in words; empty when all is well.
+     * Describes the verification error, or returns an empty string.
      *
-     * @param sent records with the sequences 0 to below this
+     * @param sent the number of records sent
      */
     public String problem(long sent) {
         if (notRising > 0) {
@@ -65,8 +65,8 @@ public final class ReceivedSequences {
         if (received != sent) {
             return received + " records read of " + sent;
         }
-        // Both sums wrap around alike.
+        // Both sums overflow in the same way.
         long expected = sent % 2 == 0 ? sent / 2 * (sent - 1) : (sent - 1) / 2 * sent;
-        return sum == expected ? "" : "other records than were sent";
+        return sum == expected ? "" : "the records read differ from those sent";
     }
 }

@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Values of records: a sequence number, a time, and text that compresses about as JSON does. A thousand different ones in turn, so that
- * making them costs nothing; owned by one thread.
+ * Generates record values that contain a sequence number, a timestamp, and text that compresses about as well as JSON.
+ * It cycles through 1,000 prebuilt values to avoid allocation. Owned by one thread.
  */
 public final class RecordValues {
-    /** A value is its sequence (8 bytes) and its time (8 bytes) at least. */
+    /** The minimum value size: an 8-byte sequence number and an 8-byte timestamp. */
     public static final int LEAST_BYTES = 2 * Long.BYTES;
 
     private static final int DIFFERENT = 1_000;
@@ -23,13 +23,13 @@ public final class RecordValues {
     private int next;
 
     /**
-     * The same for the same size.
+     * Builds the values, which depend only on the size.
      *
-     * @param size bytes of a value, {@value #LEAST_BYTES} or more
+     * @param size the value size in bytes, at least {@value #LEAST_BYTES}
      */
     public RecordValues(int size) {
         if (size < LEAST_BYTES) {
-            throw new IllegalArgumentException("values of " + size + " bytes");
+            throw new IllegalArgumentException("a value size of " + size + " bytes is too small");
         }
         Random random = new Random(7);
         String[] words = new String[WORDS];
@@ -62,7 +62,7 @@ public final class RecordValues {
         return text.toString();
     }
 
-    /** The next value, good until a thousand others were made. */
+    /** Returns the next value. Its array is reused after 1,000 calls. */
     public byte[] next(long sequence, long timeNs) {
         byte[] value = values[next];
         next = next + 1 == DIFFERENT ? 0 : next + 1;
@@ -71,7 +71,7 @@ public final class RecordValues {
         return value;
     }
 
-    /** Whether these bytes can be one of ours; those that make brokers ready are shorter. */
+    /** Returns whether a value belongs to the workload. Readiness probe records are shorter. */
     public static boolean is(byte[] value) {
         return value.length >= LEAST_BYTES;
     }

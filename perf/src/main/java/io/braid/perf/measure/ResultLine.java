@@ -10,24 +10,25 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * One result: a JSON object on one line of standard output. First what was done ({@code workload}, {@code broker}, {@code client},
- * settings), then figures, each with its unit in its name: {@code mbPerS} (10^6 bytes), {@code cpuSecondsPerGb} (of the brokers, 10^9
- * bytes), {@code clientCpuSecondsPerGb}, {@code p99Ms}, {@code rssBytes}. Owned by one thread.
+ * One result, printed as a JSON object on one line of standard output. The parameters come first ({@code workload},
+ * {@code broker}, {@code client}, settings), followed by the measurements, whose names include the unit: {@code mbPerS}
+ * (10^6 bytes), {@code cpuSecondsPerGb} (broker CPU per 10^9 bytes), {@code clientCpuSecondsPerGb}, {@code p99Ms},
+ * {@code rssBytes}. Owned by one thread.
  */
 public final class ResultLine {
     private final Map<String, Object> members = new LinkedHashMap<>();
 
     /**
-     * Begins a line with {@code workload} and {@code at}, the time to the second.
+     * Starts a line with the fields {@code workload} and {@code at}, the current time in whole seconds.
      *
-     * @param workload what was done: the subcommand's name
+     * @param workload the name of the subcommand
      */
     public ResultLine(String workload) {
         put("workload", workload);
         put("at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
     }
 
-    /** Sets a member; of one that is there, the value changes and not the place. */
+    /** Sets a field. An existing field keeps its position. */
     public ResultLine put(String name, String value) {
         members.put(name, value);
         return this;
@@ -38,7 +39,10 @@ public final class ResultLine {
         return this;
     }
 
-    /** What is not a number, or infinite, becomes null. Written with three decimals, four digits at least. */
+    /**
+     * Sets a number, written with at least three decimals and four significant digits. NaN and infinity are written as
+     * null.
+     */
     public ResultLine put(String name, double value) {
         members.put(name, value);
         return this;
@@ -55,13 +59,13 @@ public final class ResultLine {
         return this;
     }
 
-    /** All of another map; the same kinds of values. */
+    /** Sets all fields of a map. */
     public ResultLine putAll(Map<String, ?> values) {
         members.putAll(values);
         return this;
     }
 
-    /** Without a line break; {@link JsonLine#parse} reads it. */
+    /** Returns the JSON text without a line break. */
     public String text() {
         StringBuilder out = new StringBuilder("{");
         members.forEach((name, value) -> {
@@ -75,7 +79,7 @@ public final class ResultLine {
         return out.append('}').toString();
     }
 
-    /** Prints the line at once. */
+    /** Prints the line and flushes the writer. */
     public void print(PrintWriter out) {
         out.println(text());
         out.flush();

@@ -7,7 +7,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** How tools show brokers who they are; a picocli mixin. */
+/** The {@code --command-config} option; a picocli mixin. */
 public final class SecurityOptions {
 
     @Option(
@@ -15,8 +15,8 @@ public final class SecurityOptions {
             paramLabel = "FILE",
             defaultValue = "${env:BRAID_CLIENT_CONFIG}",
             converter = Reading.class,
-            description = "Properties of a Kafka client, such as security.protocol, ssl.* and sasl.*, for brokers that"
-                    + " --bootstrap names. Default: $BRAID_CLIENT_CONFIG.")
+            description = "Kafka client properties file with security.protocol, ssl.* and sasl.* (default:"
+                    + " $BRAID_CLIENT_CONFIG).")
     private ClientProperties properties;
 
     @Spec(Spec.Target.MIXEE)
@@ -37,12 +37,12 @@ public final class SecurityOptions {
         if (servers.isEmpty()) {
             throw new ParameterException(
                     command.commandLine(),
-                    "no broker is named: pass --bootstrap, or set bootstrap.servers in --command-config");
+                    "no broker specified; pass --bootstrap, or set bootstrap.servers in --command-config");
         }
         return new Brokers(servers.replaceAll("\\s|[\\w.-]+://", ""), file);
     }
 
-    /** Reads the file when the command line is read, so that what is wrong with it is wrong usage. */
+    /** Reads the file during argument parsing, so that an invalid file is a usage error. */
     static final class Reading implements ITypeConverter<ClientProperties> {
         @Override
         public ClientProperties convert(String file) {

@@ -7,8 +7,8 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 
 /**
- * What was used between two moments: by the brokers whose pids are known, by this process, and by everything else on the machine,
- * which tells how quiet it was. Owned by one thread.
+ * Measures the resource usage of the brokers, this process and the rest of the machine over an interval. Owned by one
+ * thread.
  */
 public final class UsageWindow {
     private static final double MICROS = 1e6;
@@ -32,15 +32,15 @@ public final class UsageWindow {
     }
 
     /**
-     * Begins now.
+     * Starts the interval.
      *
-     * @param pids of the brokers; without, figures of brokers are null
+     * @param pids the broker processes; if empty, the broker measurements are null
      */
     public static UsageWindow start(List<Long> pids) {
         return new UsageWindow(pids);
     }
 
-    /** What was used from the start until now. */
+    /** Returns the usage since the start. */
     public Usage stop() {
         double seconds = (System.nanoTime() - startedNs) / 1e9;
         double broker = pids.isEmpty() ? Double.NaN : NodeProcessFigures.cpuSeconds(pids) - brokerBefore;
@@ -50,13 +50,13 @@ public final class UsageWindow {
     }
 
     /**
-     * What was used in a window.
+     * The resource usage over an interval.
      *
-     * @param brokerCpuSeconds of all brokers; NaN when not known
-     * @param clientCpuSeconds of this process, compilers and collectors included
-     * @param machineCpuSeconds of all that runs
-     * @param clientAllocatedBytes on the heap, by the threads that live at the end
-     * @param clientGcMs in which collectors worked
+     * @param brokerCpuSeconds the CPU time of all brokers, or NaN if unknown
+     * @param clientCpuSeconds the CPU time of this process, including JIT and GC
+     * @param machineCpuSeconds the CPU time of all processes
+     * @param clientAllocatedBytes the heap allocation of the threads that are still alive at the end
+     * @param clientGcMs the GC time of this process
      */
     public record Usage(
             double seconds,
@@ -67,11 +67,11 @@ public final class UsageWindow {
             long clientGcMs) {
 
         /**
-         * Adds {@code cpuSecondsPerGb}, {@code cpuMicrosPerRecord} (brokers), {@code clientCpuSecondsPerGb}, {@code
-         * clientCpuMicrosPerRecord}, {@code clientAllocatedBytesPerRecord}, {@code clientGcMs}, {@code cpuPercent}, {@code
-         * clientCpuPercent} and {@code otherCpuPercent}, 100 being a core.
+         * Adds {@code cpuSecondsPerGb}, {@code cpuMicrosPerRecord} (brokers), {@code clientCpuSecondsPerGb},
+         * {@code clientCpuMicrosPerRecord}, {@code clientAllocatedBytesPerRecord}, {@code clientGcMs},
+         * {@code cpuPercent}, {@code clientCpuPercent} and {@code otherCpuPercent}. 100% is one core.
          *
-         * @param bytes of values
+         * @param bytes the total size of the record values
          */
         public void putInto(ResultLine line, long records, long bytes) {
             line.put("cpuSecondsPerGb", brokerCpuSeconds * GB / bytes);
@@ -83,12 +83,11 @@ public final class UsageWindow {
             line.put("cpuPercent", 100 * brokerCpuSeconds / seconds);
             line.put("clientCpuPercent", 100 * clientCpuSeconds / seconds);
             double known = clientCpuSeconds + (Double.isNaN(brokerCpuSeconds) ? 0 : brokerCpuSeconds);
-            // The machine counts in ticks of 10 ms and may be a little behind.
+            // The machine's counter has a resolution of 10 ms and may lag slightly.
             line.put("otherCpuPercent", Math.max(0, 100 * (machineCpuSeconds - known) / seconds));
         }
     }
 
-    /** CPU seconds that this process has used. */
     private static double clientCpuSeconds() {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime() / 1e9;
     }
@@ -97,7 +96,7 @@ public final class UsageWindow {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long sum = 0;
         for (long bytes : threads.getThreadAllocatedBytes(threads.getAllThreadIds())) {
-            sum += Math.max(0, bytes); // -1 for a thread that ended meanwhile
+            sum += Math.max(0, bytes); // An exited thread reports -1.
         }
         return sum;
     }

@@ -1,6 +1,6 @@
 /**
- * What all tools of {@code braid perf} share: result lines, figures of processes, latencies, and loads through either client library.
- * Begin with {@link io.braid.perf.measure.ResultLine} for what a tool prints and {@link io.braid.perf.measure.LoadProducer} for what
- * it drives. Nothing here knows a tool.
+ * Code shared by the tools: result lines, process statistics, latency histograms, and adapters for both client
+ * libraries. Start with {@link io.braid.perf.measure.ResultLine} and {@link io.braid.perf.measure.LoadProducer}. This
+ * package depends on no tool.
  */
 package io.braid.perf.measure;

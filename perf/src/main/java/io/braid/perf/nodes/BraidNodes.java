@@ -14,7 +14,10 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Makes clusters of Braid, each node started by {@code bin/braid start}; the first three (or fewer) are controllers too. Stateless. */
+/**
+ * Creates local Braid clusters whose nodes run {@code bin/braid start}. Up to the first three nodes are also
+ * controllers. Stateless.
+ */
 public final class BraidNodes {
     private static final int MOST_CONTROLLERS = 3;
     private static final Duration STOP = Duration.ofSeconds(60);
@@ -22,12 +25,12 @@ public final class BraidNodes {
     private BraidNodes() {}
 
     /**
-     * How the nodes are to be.
+     * The settings of a cluster.
      *
-     * @param command bin/braid
-     * @param directory for their data and output
-     * @param heap of each, as -Xmx takes it
-     * @param settings of every node
+     * @param command the path of bin/braid
+     * @param directory the directory for data and logs
+     * @param heap the heap size per node, in -Xmx syntax
+     * @param settings the configuration of every node
      */
     public record Setup(Path command, Path directory, int nodes, String heap, Map<String, String> settings) {
         public Setup {
@@ -35,37 +38,37 @@ public final class BraidNodes {
         }
     }
 
-    /** Nodes 1 to this are controllers. */
+    /** Returns the number of controllers in a cluster of the given size. They have the lowest node ids. */
     public static int controllers(int nodes) {
         return Math.min(nodes, MOST_CONTROLLERS);
     }
 
-    /** The command of the tool that runs, as {@code bin/braid} names itself to it. */
+    /** Returns the path of the {@code bin/braid} script that launched this tool. */
     public static Path command() throws IOException {
         String command = System.getProperty("braid.command");
         if (command == null) {
-            throw new IOException("run it by bin/braid, which nodes are started with");
+            throw new IOException("cannot locate bin/braid to start nodes; run this tool through bin/braid");
         }
         return Path.of(command).toAbsolutePath();
     }
 
-    /** The nodes, none started, on ports that are free. */
+    /** Creates a cluster on free ports without starting it. */
     public static LocalCluster cluster(Setup setup) throws IOException {
         return cluster(setup, Ports.free(setup.nodes()), node -> "127.0.0.1", node -> "127.0.0.1", node -> "");
     }
 
-    /** The same with a listener for clients behind gateways. */
+    /** Creates a cluster whose nodes also have a gateway listener. */
     public static LocalCluster withGateways(Setup setup, Ports ports) throws IOException {
         IntFunction<String> loopback = node -> "127.0.0.1";
         return cluster(setup, ports, loopback, loopback, loopback);
     }
 
     /**
-     * The nodes, none started.
+     * Creates a cluster without starting it. Nodes always advertise 127.0.0.1.
      *
-     * @param host where a node's listeners for other nodes stand, if not at 127.0.0.1, where they are known
-     * @param clientHost the same for the listener for clients
-     * @param gatewayHost the same for a listener that is a gateway; "" for none
+     * @param host the bind address of a node's internal listeners
+     * @param clientHost the bind address of its client listener
+     * @param gatewayHost the bind address of its gateway listener, or an empty string for none
      */
     public static LocalCluster cluster(
             Setup setup,
@@ -95,7 +98,7 @@ public final class BraidNodes {
         return new LocalCluster(setup.directory(), ports, STOP, nodes);
     }
 
-    /** As in {@code controller.quorum.voters}. */
+    /** Returns the value of {@code controller.quorum.voters}. */
     public static String voters(Ports ports, Collection<Integer> controllers) {
         return controllers.stream()
                 .map(id -> id + "@127.0.0.1:" + ports.of(id, Ports.CONTROLLER) + ":" + ports.of(id, Ports.RAFT))

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs other programs. */
+/** Runs external programs. */
 public final class Commands {
 
     private Commands() {}
 
     /**
-     * What a program said and how it ended.
+     * The exit status and output of a program.
      *
-     * @param status exit status, -1 when it took too long and was killed
+     * @param status the exit status, or -1 if the program timed out and was killed
      */
     public record Outcome(int status, String output) {
         public boolean ok() {
@@ -25,7 +25,7 @@ public final class Commands {
         }
     }
 
-    /** Waits for its end; standard output and error come together. */
+    /** Runs a program to completion, merging its standard output and standard error. */
     public static Outcome run(Duration timeout, List<String> command, Map<String, String> environment)
             throws IOException, InterruptedException {
         Path output = Files.createTempFile("braid-perf", ".out");

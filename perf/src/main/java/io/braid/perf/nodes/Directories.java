@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What is done with whole directories. */
+/** Operations on directory trees. */
 public final class Directories {
 
     private Directories() {}
@@ -18,7 +18,7 @@ public final class Directories {
         }
     }
 
-    /** Removes a directory with all that is in it, or a file; no effect where there is neither. */
+    /** Deletes a file or a directory tree, if it exists. */
     public static void remove(Path path) throws IOException {
         if (!Files.exists(path)) {
             return;

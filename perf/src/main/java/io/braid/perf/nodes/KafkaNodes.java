@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Makes clusters of Apache Kafka in KRaft mode, each node broker and controller, with the JVM flags of its own scripts: to
- * compare with. Stateless.
+ * Creates local Apache Kafka clusters in KRaft mode for comparison. Each node is a broker and a controller, and uses
+ * the JVM flags of Kafka's scripts. Stateless.
  */
 public final class KafkaNodes {
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
@@ -24,12 +24,12 @@ public final class KafkaNodes {
     private KafkaNodes() {}
 
     /**
-     * How the nodes are to be.
+     * The settings of a cluster.
      *
-     * @param home a distribution with its jars in libs, or a directory of jars
-     * @param directory for their data and output
-     * @param heap of each, as -Xmx takes it
-     * @param settings of every node, over those that it needs
+     * @param home a Kafka distribution or a directory of its jars
+     * @param directory the directory for data and logs
+     * @param heap the heap size per node, in -Xmx syntax
+     * @param settings the configuration overrides of every node
      */
     public record Setup(Path home, Path directory, int nodes, String heap, Map<String, String> settings) {
         public Setup {
@@ -38,9 +38,9 @@ public final class KafkaNodes {
     }
 
     /**
-     * The nodes, formatted and none started, on ports that are free.
+     * Creates and formats a cluster on free ports without starting it.
      *
-     * @throws IOException there are no jars, or the storage tool failed; what it said
+     * @throws IOException if the jars are missing or the storage tool fails
      */
     public static LocalCluster cluster(Setup setup) throws IOException, InterruptedException {
         Ports ports = Ports.free(setup.nodes());
@@ -55,10 +55,10 @@ public final class KafkaNodes {
     }
 
     /**
-     * The nodes, none formatted, of a quorum whose controllers may change: whoever is started joins it.
+     * Creates an unformatted cluster with a dynamic quorum, which each node joins when it starts.
      *
-     * @param host where a node's listeners stand, if not at 127.0.0.1, where they are known
-     * @throws IOException there are no jars
+     * @param host the bind address of a node's listeners; nodes always advertise 127.0.0.1
+     * @throws IOException if the jars are missing
      */
     public static LocalCluster changing(Setup setup, Ports ports, IntFunction<String> host) throws IOException {
         String controllers = IntStream.rangeClosed(1, setup.nodes())
@@ -106,10 +106,10 @@ public final class KafkaNodes {
     }
 
     /**
-     * Prepares the empty directory of a node.
+     * Formats the empty data directory of a node.
      *
-     * @param more arguments of the storage tool
-     * @throws IOException it failed; what it said
+     * @param more additional arguments for the storage tool
+     * @throws IOException if the storage tool fails
      */
     public static void format(Setup setup, int node, List<String> more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
@@ -126,7 +126,7 @@ public final class KafkaNodes {
         command.addAll(more);
         Commands.Outcome formatted = Commands.run(FORMAT, command, Map.of());
         if (!formatted.ok()) {
-            throw new IOException("Kafka's storage cannot be formatted: " + formatted.output());
+            throw new IOException("cannot format Kafka's storage: " + formatted.output());
         }
     }
 
@@ -138,7 +138,7 @@ public final class KafkaNodes {
         Path jars =
                 Files.isDirectory(setup.home().resolve("libs")) ? setup.home().resolve("libs") : setup.home();
         if (!Files.isDirectory(jars)) {
-            throw new IOException("no jars of Apache Kafka in " + setup.home());
+            throw new IOException("no Apache Kafka jars found in " + setup.home());
         }
         return jars.toAbsolutePath() + "/*";
     }

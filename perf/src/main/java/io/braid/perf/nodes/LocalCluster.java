@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Nodes that run as processes of this machine, whatever broker they are. {@link BraidNodes} and {@link KafkaNodes} make them. */
+/** A cluster of local Braid or Apache Kafka processes, created by {@link BraidNodes} or {@link KafkaNodes}. */
 public class LocalCluster implements NodeCluster {
-    /** The name of the listener for clients. It speaks PLAINTEXT unless a node's settings map it to something else. */
+    /** The name of the client listener. It uses PLAINTEXT unless the node's settings override the protocol. */
     static final String CLIENTS = "CLIENTS";
 
-    /** The name of the listener that is a gateway, in nodes that have one. */
+    /** The name of the optional gateway listener. */
     static final String GATEWAYS = "GATEWAYS";
 
     private static final Duration START = Duration.ofMinutes(3);
@@ -26,9 +26,11 @@ public class LocalCluster implements NodeCluster {
     private final TreeMap<Integer, NodeProcess> nodes;
 
     /**
-     * @param directory with a directory and a log for each node
-     * @param stopTimeout that a node has to end by itself before it is killed
-     * @param nodes by number, from 1 on
+     * Creates a cluster.
+     *
+     * @param directory contains a data directory and a log file per node
+     * @param stopTimeout the time that a node has to shut down before it is killed
+     * @param nodes the processes by node id, starting at 1
      */
     LocalCluster(Path directory, Ports ports, Duration stopTimeout, Map<Integer, NodeProcess> nodes) {
         this.directory = directory;
@@ -37,12 +39,12 @@ public class LocalCluster implements NodeCluster {
         this.nodes = new TreeMap<>(nodes);
     }
 
-    /** The same nodes, for a kind of cluster that can do more with them; the other object is not used any more. */
+    /** Takes over the nodes of another cluster object, which must no longer be used. */
     protected LocalCluster(LocalCluster same) {
         this(same.directory, same.ports, same.stopTimeout, same.nodes);
     }
 
-    /** Where a node of a cluster in this directory keeps its data. */
+    /** Returns the data directory of a node under a cluster directory. */
     public static Path data(Path directory, int node) {
         return directory.resolve("node-" + node);
     }
@@ -63,14 +65,14 @@ public class LocalCluster implements NodeCluster {
                 .collect(Collectors.joining(","));
     }
 
-    /** For clients behind gateways, where the nodes have such listeners. */
+    /** Returns the bootstrap addresses of the gateway listeners. */
     public String gateways() {
         return nodes.keySet().stream()
                 .map(node -> "127.0.0.1:" + ports.of(node, Ports.GATEWAY))
                 .collect(Collectors.joining(","));
     }
 
-    /** Where one node serves clients. */
+    /** Returns the address of a node's client listener. */
     public InetSocketAddress address(int node) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.of(node, Ports.KAFKA));
     }
@@ -80,14 +82,14 @@ public class LocalCluster implements NodeCluster {
         start(size());
     }
 
-    /** Starts nodes 1 to this and waits until they serve; all controllers must be among them. */
+    /** Starts nodes 1 to {@code first}, which must include all controllers, and waits until they are ready. */
     public void start(int first) throws IOException, InterruptedException {
         for (int node = 1; node <= first; node++) {
             launch(node);
         }
         for (int node = 1; node <= first; node++) {
             if (!awaitReady(node, START)) {
-                throw new IOException("node " + node + " did not come to serve: see " + log(node));
+                throw new IOException("node " + node + " did not become ready; see " + log(node));
             }
         }
     }
@@ -102,7 +104,7 @@ public class LocalCluster implements NodeCluster {
         nodes.get(node).appendToEnvironment(name, word);
     }
 
-    /** With further arguments of the command. */
+    /** Starts a node with additional command-line arguments. */
     public void launch(int node, List<String> more) throws IOException {
         nodes.get(node).launch(more);
     }
@@ -117,17 +119,17 @@ public class LocalCluster implements NodeCluster {
         nodes.get(node).terminate(stopTimeout);
     }
 
-    /** kill -9; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill(int node) throws InterruptedException {
         nodes.get(node).kill();
     }
 
-    /** SIGSTOP: it answers nobody, and its connections stay. */
+    /** Sends SIGSTOP. The node stops responding, but its connections stay open. */
     public void pause(int node) throws IOException, InterruptedException {
         nodes.get(node).pause();
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume(int node) throws IOException, InterruptedException {
         nodes.get(node).resume();
     }
@@ -140,12 +142,12 @@ public class LocalCluster implements NodeCluster {
         return nodes.get(node).paused();
     }
 
-    /** Its process, -1 when it does not run. The shell that starts a node becomes it. */
+    /** Returns the pid of a node, or -1 if it is not running. The launcher execs the JVM, so the pid is the JVM's. */
     public long pid(int node) {
         return nodes.get(node).pid();
     }
 
-    /** Of all that run, in order of their numbers. */
+    /** Returns the pids of the running nodes, in node id order. */
     public List<Long> pids() {
         return nodes.values().stream()
                 .filter(NodeProcess::runs)
@@ -153,31 +155,31 @@ public class LocalCluster implements NodeCluster {
                 .collect(Collectors.toList());
     }
 
-    /** How a node ended, -1 when it runs or never ran. */
+    /** Returns the exit status of a node, or -1 if it is running or has never run. */
     public int exitStatus(int node) {
         return nodes.get(node).exitStatus();
     }
 
-    /** Where a node keeps its data. */
+    /** Returns the data directory of a node. */
     public Path data(int node) {
         return data(directory, node);
     }
 
-    /** What a node wrote to its standard output and error, since its first start. */
+    /** Returns the file with the standard output and standard error of all runs of a node. */
     public Path log(int node) {
         return log(directory, node);
     }
 
-    /** Ends that nobody asked for, in words, each told once; from any thread. */
+    /** Describes the nodes that exited unexpectedly, reporting each exit once. Any thread may call this. */
     public List<String> diedUnasked() {
         return nodes.entrySet().stream()
                 .filter(node -> node.getValue().diedUnasked())
-                .map(node -> "node " + node.getKey() + " ended with status "
+                .map(node -> "node " + node.getKey() + " exited with status "
                         + node.getValue().exitStatus() + "; see " + log(node.getKey()))
                 .collect(Collectors.toList());
     }
 
-    /** Kills what runs; the data stay. */
+    /** Kills the running nodes and keeps their data. */
     @Override
     public void close() {
         nodes.values().forEach(node -> {

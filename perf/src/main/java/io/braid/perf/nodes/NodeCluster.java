@@ -4,32 +4,32 @@ import io.braid.perf.measure.Brokers;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Nodes 1 to {@link #size}. Used by one thread. */
+/** A cluster with node ids 1 to {@link #size}. Used by one thread. */
 public interface NodeCluster extends AutoCloseable {
 
     int size();
 
-    /** For clients, of all nodes. */
+    /** Returns the client addresses of all nodes. */
     String bootstrap();
 
-    /** The same, and how they are to be talked to. */
+    /** Returns the client addresses and connection properties. */
     default Brokers brokers() {
         return Brokers.at(bootstrap());
     }
 
-    /** Starts all nodes and waits until they serve. */
+    /** Starts all nodes and waits until they are ready. */
     void start() throws IOException, InterruptedException;
 
-    /** SIGTERM; returns when the process is gone, or has been killed because it did not go in a minute. */
+    /** Sends SIGTERM and waits for the process to exit. Kills it if the shutdown times out. */
     void stop(int node) throws IOException, InterruptedException;
 
-    /** Starts a node that does not run, and does not wait; no effect on one that runs. */
+    /** Starts a node unless it is running. Does not wait. */
     void launch(int node) throws IOException;
 
     /**
-     * Waits until a node serves.
+     * Waits until a node is ready.
      *
-     * @return whether it came to in this time
+     * @return false if it did not become ready in time
      */
     boolean awaitReady(int node, Duration timeout) throws InterruptedException;
 

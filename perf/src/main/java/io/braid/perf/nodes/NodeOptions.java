@@ -12,51 +12,47 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Options of tools that start nodes of either broker; a picocli mixin. */
+/** The options of tools that start Braid or Apache Kafka nodes; a picocli mixin. */
 public final class NodeOptions {
 
     @Option(
             names = "--broker",
             paramLabel = "braid|kafka",
             defaultValue = "braid",
-            description = "Which broker the nodes run (default: ${DEFAULT-VALUE}).")
+            description = "Broker to run (default: ${DEFAULT-VALUE}).")
     private String broker;
 
     @Option(
             names = "--kafka-home",
             paramLabel = "DIR",
-            description =
-                    "Apache Kafka: a distribution, or a directory of its jars; perf/compare.sh --fetch prints one.")
+            description = "Apache Kafka distribution or jar directory; perf/compare.sh --fetch prints one.")
     private Optional<Path> kafkaHome = Optional.empty();
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
             defaultValue = "1g",
-            description = "Heap of a node, all of it from the start (default: ${DEFAULT-VALUE}).")
+            description = "Initial and maximum heap size per node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "A configuration key of every node. Can be given several times.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     /**
-     * Looks at all of them together.
+     * Validates the options.
      *
-     * @throws ParameterException naming what is missing
+     * @throws ParameterException if an option is invalid or missing
      */
     public void validate(CommandSpec command) {
         if (Stream.of("braid", "kafka").noneMatch(broker::equals)) {
-            throw new ParameterException(command.commandLine(), "--broker is braid or kafka");
+            throw new ParameterException(command.commandLine(), "--broker must be braid or kafka");
         }
         if (isKafka() && kafkaHome.isEmpty()) {
-            throw new ParameterException(command.commandLine(), "--broker kafka needs --kafka-home");
+            throw new ParameterException(command.commandLine(), "--broker kafka requires --kafka-home");
         }
     }
 
-    /** As result lines have it. */
+    /** Returns the broker name for result lines. */
     public String broker() {
         return broker;
     }
@@ -69,7 +65,7 @@ public final class NodeOptions {
         return broker.equals("kafka");
     }
 
-    /** What every node is started with, for result lines. */
+    /** Returns the node settings for result lines. */
     public List<String> settings() {
         List<String> all = new ArrayList<>(List.of("heap=" + heap));
         settings.forEach((key, value) -> all.add(key + "=" + value));
@@ -77,9 +73,9 @@ public final class NodeOptions {
     }
 
     /**
-     * Nodes that do not run yet, on free ports.
+     * Creates a cluster on free ports without starting it.
      *
-     * @param directory for their data and output
+     * @param directory the directory for data and logs
      */
     public LocalCluster cluster(Path directory, int nodes) throws IOException, InterruptedException {
         return isKafka()

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One node: a command, the file that it writes to, and the process while there is one. {@link #pid}, {@link #runs} and {@link
- * #diedUnasked} may be asked from any thread.
+ * The command, log file and current process of one node. Any thread may call {@link #pid}, {@link #runs} and
+ * {@link #diedUnasked}.
  */
 final class NodeProcess {
     private static final long MOST_READ = 16 << 20;
@@ -30,7 +30,7 @@ final class NodeProcess {
     private boolean paused;
     private volatile boolean wanted;
 
-    /** @param readyText what it writes when it serves */
+    /** Creates a stopped node that counts as ready once it has printed {@code readyText}. */
     NodeProcess(List<String> command, Map<String, String> environment, Path log, String readyText) {
         this.command = List.copyOf(command);
         this.environment = new HashMap<>(environment);
@@ -44,7 +44,7 @@ final class NodeProcess {
         environment.put(name, environment.getOrDefault(name, inherited) + " " + word);
     }
 
-    /** With further arguments. */
+    /** Starts the process with additional arguments, unless it is running. */
     void launch(List<String> more) throws IOException {
         if (runs()) {
             return;
@@ -71,7 +71,7 @@ final class NodeProcess {
         return runs() && paused;
     }
 
-    /** Whether it ended though nobody had ended it; asked once for each end, from any thread. */
+    /** Returns true once for each unexpected exit. */
     synchronized boolean diedUnasked() {
         if (wanted && process != null && !process.isAlive()) {
             wanted = false;
@@ -80,7 +80,7 @@ final class NodeProcess {
         return false;
     }
 
-    /** -1 if there is none. */
+    /** Returns the pid, or -1 if the node is not running. */
     long pid() {
         return runs() ? process.pid() : -1;
     }
@@ -97,9 +97,9 @@ final class NodeProcess {
     }
 
     /**
-     * SIGTERM, and SIGKILL when that is not enough.
+     * Sends SIGTERM, then SIGKILL after the timeout.
      *
-     * @return whether it ended by itself in this time
+     * @return whether the process exited before the timeout
      */
     boolean terminate(Duration timeout) throws IOException, InterruptedException {
         if (process == null) {
@@ -138,7 +138,7 @@ final class NodeProcess {
         return false;
     }
 
-    /** Reads what the node has written since the last look, and the end of that again, where the text may have begun. */
+    /** Searches new output for the ready text. Consecutive reads overlap, because the text may span them. */
     private boolean ready() {
         if (ready) {
             return true;
@@ -146,7 +146,7 @@ final class NodeProcess {
         try (FileChannel file = FileChannel.open(log)) {
             ByteBuffer added = ByteBuffer.allocate((int) Math.min(MOST_READ, file.size() - logSeen));
             while (added.hasRemaining() && file.read(added, logSeen + added.position()) >= 0) {
-                // Until all of it is read.
+                // Read until the buffer is full.
             }
             String text = new String(added.array(), 0, added.position(), StandardCharsets.ISO_8859_1);
             ready = text.contains(readyText);

@@ -6,11 +6,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
 /**
- * Ports of the nodes on this machine. Node I has {@code base + 10 * I} for Kafka's clients, + 1 controller, + 2 Raft, + 3
- * other brokers, + 4 admin, + 5 a gateway. They lie below the range that the system gives to outgoing connections, one of which could
- * otherwise take the port of a node that is down.
+ * The ports of local nodes. Node I uses {@code base + 10 * I} for clients, plus 1 for the controller, 2 for Raft, 3 for
+ * other brokers, 4 for the admin listener and 5 for the gateway. They are below the ephemeral range, so that an
+ * outgoing connection cannot take the port of a stopped node.
  *
- * @param base 0 and the like are not looked at by anybody
+ * @param base the first port of the range, which is not validated
  */
 public record Ports(int base) {
     public static final int KAFKA = 0;
@@ -30,17 +30,18 @@ public record Ports(int base) {
     }
 
     /**
-     * The base that the system property {@code braid.ports} names; else the first one from a starting point on, that depends on
-     * this process, of which all ports are free.
+     * Returns the ports at the base set by the system property {@code braid.ports}. Without it, searches for a free
+     * range, starting at a position derived from the pid.
      *
-     * @throws IOException some port is taken
+     * @throws IOException if no suitable range is free
      */
     public static Ports free(int nodes) throws IOException {
         Integer wanted = Integer.getInteger(BASE);
         if (wanted != null) {
             Ports ports = new Ports(wanted);
             if (!ports.allFree(nodes)) {
-                throw new IOException("some port of " + nodes + " nodes from " + wanted + " on is taken: see " + BASE);
+                throw new IOException(
+                        "a port for the " + nodes + " nodes at base " + wanted + " is in use; change " + BASE);
             }
             return ports;
         }

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A certificate for the nodes of this machine, on P-256 as {@code braid secure} makes them, in files that Braid, Apache Kafka and clients
- * read alike. Immutable.
+ * A P-256 certificate for local nodes, like those of {@code braid secure}, in formats that Braid, Apache Kafka and
+ * clients can all read. Immutable.
  *
- * @param keys PKCS#12
- * @param client properties of a client that trusts it
+ * @param keys the PKCS #12 keystore
+ * @param client the properties file of a client that trusts the certificate
  */
 public record TlsFiles(Path keys, Path certificate, Path client) {
     private static final String PASSWORD = "braid-perf";
@@ -21,9 +21,9 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     /**
-     * Makes them by the JDK's keytool.
+     * Generates the files with the JDK's keytool.
      *
-     * @throws IOException it failed; what it said
+     * @throws IOException if keytool fails
      */
     public static TlsFiles make(Path directory) throws IOException, InterruptedException {
         TlsFiles files = new TlsFiles(
@@ -64,11 +64,11 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
                 "-alias", "node", "-storetype", "PKCS12", "-keystore", keys.toString(), "-storepass", PASSWORD));
         Commands.Outcome outcome = Commands.run(LIMIT, command, Map.of());
         if (!outcome.ok()) {
-            throw new IOException("no certificate could be made: " + outcome.output());
+            throw new IOException("cannot generate a certificate: " + outcome.output());
         }
     }
 
-    /** With these, nodes of {@link BraidNodes} and {@link KafkaNodes} speak TLS 1.3 with clients. */
+    /** Returns the settings that enable TLS 1.3 on the client listener of {@link BraidNodes} and {@link KafkaNodes}. */
     public Map<String, String> nodeSettings() {
         return Map.of(
                 "listener.security.protocol.map",
@@ -81,7 +81,7 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
                 keys.toString(),
                 "ssl.keystore.password",
                 PASSWORD,
-                "ssl.truststore.type", // Kafka's nodes connect to this listener too
+                "ssl.truststore.type", // Kafka brokers also connect to this listener.
                 "PEM",
                 "ssl.truststore.location",
                 certificate.toString());

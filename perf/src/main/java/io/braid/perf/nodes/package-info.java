@@ -1,5 +1,5 @@
 /**
- * Nodes of Braid and of Apache Kafka as processes of this machine, started, stopped and killed by the tools. Read {@link
- * io.braid.perf.nodes.LocalCluster} first. Used by one thread unless a method says otherwise.
+ * Starts, stops and kills local Braid and Apache Kafka processes. Start with {@link io.braid.perf.nodes.LocalCluster}.
+ * Used by one thread unless a method states otherwise.
  */
 package io.braid.perf.nodes;

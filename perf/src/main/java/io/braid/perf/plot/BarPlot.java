@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Bars in groups, before they are drawn. Immutable.
+ * The data of a grouped bar chart. Immutable.
  *
- * @param name of its files, without an ending
- * @param categories along the bottom
- * @param log whether the height is logarithmic; values must then be above 0
+ * @param name the file name without an extension
+ * @param categories the labels of the x axis
+ * @param log whether the y axis is logarithmic, which requires positive values
  */
 public record BarPlot(
         String name, String title, List<String> categories, String yTitle, boolean log, List<Series> series) {
@@ -23,7 +23,7 @@ public record BarPlot(
         }
     }
 
-    /** The power of ten below all values; 1 without values. */
+    /** Returns the largest power of ten below all values, or 1 if there are none. */
     double floor() {
         double least = series.stream()
                 .flatMap(one -> one.values().stream())
@@ -35,9 +35,9 @@ public record BarPlot(
     }
 
     /**
-     * Bars of one colour.
+     * The bars of one color.
      *
-     * @param values one a category; null where there is none
+     * @param values one value per category; null for a missing value
      */
     public record Series(String name, List<Double> values) {}
 }

@@ -4,24 +4,22 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 
 /**
- * A picture before it is drawn. Immutable.
+ * The data of a line chart. Immutable.
  *
- * @param name of its files, without an ending
- * @param x along the bottom
- * @param y along the left
- * @param series drawn in this order
+ * @param name the file name without an extension
+ * @param series the series in drawing order
  */
 public record Plot(String name, String title, Axis x, Axis y, List<Series> series) {
     public Plot {
         series = List.copyOf(series);
     }
 
-    /** The power of ten at or below all values of y; 1 without points. */
+    /** Returns the largest power of ten at or below all y values, or 1 if there are none. */
     double yFloor() {
         return Math.pow(10, Math.floor(Math.log10(ys().min().orElse(1))));
     }
 
-    /** The power of ten above all values of y; 10 without points. */
+    /** Returns the smallest power of ten above all y values, or 10 if there are none. */
     double yCeiling() {
         return Math.pow(10, Math.floor(Math.log10(ys().max().orElse(1))) + 1);
     }
@@ -31,22 +29,22 @@ public record Plot(String name, String title, Axis x, Axis y, List<Series> serie
     }
 
     /**
-     * One of the two axes.
+     * An axis.
      *
-     * @param log whether each power of ten takes the same room; values must then be above 0
+     * @param log whether the scale is logarithmic, which requires positive values
      */
     public record Axis(String title, boolean log) {}
 
-    /** What a series looks like. */
+    /** The line style of a series. */
     public enum Line {
         SOLID,
         DASHED
     }
 
     /**
-     * Points in order of x.
+     * A series of points, ordered by x.
      *
-     * @param colour its place in the palette, the same for what belongs together
+     * @param colour the palette index, shared by related series
      */
     public record Series(String name, int colour, Line line, List<Point> points) {
         public Series {
@@ -54,6 +52,5 @@ public record Plot(String name, String title, Axis x, Axis y, List<Series> serie
         }
     }
 
-    /** One figure. */
     public record Point(double x, double y) {}
 }

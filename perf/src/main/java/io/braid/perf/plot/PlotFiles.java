@@ -23,8 +23,8 @@ import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /**
- * Draws plots and writes each as NAME.svg and NAME.png. Needs fonts and fontconfig but no display: a headless JDK of a
- * distribution brings both. Stateless; blocks.
+ * Renders charts as NAME.svg and NAME.png. Requires fonts and fontconfig, which a Linux distribution's headless JDK
+ * provides, but no display. Stateless; blocks.
  */
 public final class PlotFiles {
     private static final int WIDTH = 900;
@@ -33,7 +33,7 @@ public final class PlotFiles {
     private static final float LINE = 2f;
     private static final float[] DASHES = {7f, 5f};
 
-    /** Told apart by those too who see few colours (Okabe and Ito). */
+    /** The colorblind-safe palette of Okabe and Ito. */
     private static final List<Color> COLOURS = List.of(
             new Color(0x0072B2),
             new Color(0xD55E00),
@@ -49,7 +49,7 @@ public final class PlotFiles {
 
     private PlotFiles() {}
 
-    /** Writes both files into a directory that exists. A series without points is left out. */
+    /** Writes both files to an existing directory, omitting empty series. */
     public static void write(Plot plot, Path directory) throws IOException {
         XYChart chart = new XYChartBuilder()
                 .width(WIDTH)
@@ -87,7 +87,7 @@ public final class PlotFiles {
         save(chart, directory, plot.name());
     }
 
-    /** Writes both files into a directory that exists. */
+    /** Writes both files to an existing directory. */
     public static void write(BarPlot plot, Path directory) throws IOException {
         CategoryChart chart = new CategoryChartBuilder()
                 .width(WIDTH)
@@ -97,7 +97,7 @@ public final class PlotFiles {
                 .build();
         style(chart.getStyler());
         chart.getStyler().setYAxisLogarithmic(plot.log());
-        if (plot.log()) { // bars stand on zero unless something else is said
+        if (plot.log()) { // Bars start at zero by default.
             chart.getStyler().setYAxisMin(plot.floor());
             chart.getStyler().setYAxisDecimalPattern("#,###.###");
         }

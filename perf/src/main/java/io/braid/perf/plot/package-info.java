@@ -1,5 +1,5 @@
 /**
- * Pictures of figures, drawn by XChart without a display, as SVG for pages and PNG for whoever cannot show that. Begin with {@link
- * io.braid.perf.plot.Plot}. Knows no tool.
+ * Renders charts as SVG and PNG with XChart, without a display. Start with {@link io.braid.perf.plot.Plot}. This
+ * package depends on no tool.
  */
 package io.braid.perf.plot;

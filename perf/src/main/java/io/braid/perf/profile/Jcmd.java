@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The JDK's jcmd, asked about one process. Blocks, a minute at most. */
+/** Runs the JDK's jcmd against one process. Each call blocks for at most a minute. */
 final class Jcmd {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -25,9 +25,9 @@ final class Jcmd {
     }
 
     /**
-     * That of the Java that runs this, else of JAVA_HOME, else of the path.
+     * Locates jcmd in the running JDK, then in JAVA_HOME, then on the PATH.
      *
-     * @throws IOException there is none, in a sentence that says what to do
+     * @throws IOException if jcmd is not found
      */
     static Jcmd of(long pid) throws IOException {
         String name = File.separatorChar == '/' ? "jcmd" : "jcmd.exe";
@@ -42,25 +42,24 @@ final class Jcmd {
                 .map(directory -> directory.resolve(name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new IOException("no jcmd here: it comes with a JDK, while "
-                        + System.getProperty("java.home")
-                        + " is a Java runtime only. Set JAVA_HOME to a JDK, of the node's version or newer, and run"
-                        + " this as the node's user on the node's machine (or in its container)"));
+                .orElseThrow(() -> new IOException("jcmd not found: " + System.getProperty("java.home")
+                        + " is a JRE. Set JAVA_HOME to a JDK of the node's version or newer, and run this command as"
+                        + " the node's user on its machine or in its container"));
         return new Jcmd(found, pid);
     }
 
     /**
-     * Runs one command in the process.
+     * Runs a diagnostic command in the process.
      *
-     * @return what it answered
-     * @throws IOException it refused, is no JVM of this user, or is gone
+     * @return the output
+     * @throws IOException if the command fails, or the process has exited or is not a JVM of this user
      */
     String run(String... command) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(program.toString(), Long.toString(pid)));
         line.addAll(List.of(command));
         Commands.Outcome outcome = Commands.run(TIMEOUT, line, Map.of());
         if (!outcome.ok()) {
-            throw new IOException("process " + pid + " cannot be asked by " + program + ": " + outcome.output());
+            throw new IOException("cannot attach to process " + pid + " with " + program + ": " + outcome.output());
         }
         return outcome.output();
     }

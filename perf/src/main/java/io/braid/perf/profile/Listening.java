@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Finds the process that listens at a port of this machine, by Linux' /proc: of the same user, or by root. Stateless. */
+/**
+ * Finds the process that listens on a local port, using /proc. Only root can find the processes of other users.
+ * Stateless.
+ */
 final class Listening {
     private static final String LISTEN = "0A";
     private static final int LOCAL_ADDRESS = 1;
@@ -18,7 +21,7 @@ final class Listening {
 
     private Listening() {}
 
-    /** The process, if there is one that may be looked at. */
+    /** Returns the pid of the listening process, if it is visible to this user. */
     static OptionalLong pid(int port) throws IOException {
         Set<String> sockets = new HashSet<>();
         for (String table : List.of("tcp", "tcp6")) {
@@ -37,7 +40,7 @@ final class Listening {
         return OptionalLong.empty();
     }
 
-    /** {@code socket:[inode]} of the listening sockets at a port. */
+    /** Returns {@code socket:[inode]} for each socket that listens on the port. */
     static Set<String> inodes(List<String> table, int port) {
         Set<String> found = new HashSet<>();
         for (String line : table.subList(Math.min(1, table.size()), table.size())) {
@@ -61,7 +64,7 @@ final class Listening {
                 }
             }
         } catch (IOException e) {
-            return false; // another user's, or gone
+            return false; // The process has exited or belongs to another user.
         }
         return false;
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Adds up what a recording tells. Knows no files and no clock; owned by one thread. */
+/** Aggregates the events of a flight recording. Performs no I/O; owned by one thread. */
 final class Profile {
     private static final int STACK_DEPTH = 8;
     private static final double NANOS_PER_MS = 1e6;
@@ -23,29 +23,29 @@ final class Profile {
     private long cpuCount;
     private long heapAfterGcBytes = -1;
 
-    /** A thread was found running Java code. */
+    /** Adds a sample of a thread running Java code. */
     void running(String thread, Stack stack) {
         samples++;
         methods.add(stack.top(), 1);
         stacks.computeIfAbsent(kind(thread), kind -> new Shares()).add(stack.text(STACK_DEPTH), 1);
     }
 
-    /** A thread was found in native code, which may be waiting there: selectors, reads, writes. */
+    /** Adds a sample of a thread in native code, where it may be blocked in a selector, read or write. */
     void inNative(Stack stack) {
         nativeMethods.add(stack.site(), 1);
     }
 
-    /** A sampled allocation stands for so many bytes. */
+    /** Adds an allocation sample with the given weight in bytes. */
     void allocated(String type, long bytes, Stack stack) {
         allocations.add(type + " at " + stack.site(), (double) bytes);
     }
 
-    /** A thread waited for a lock that another held. */
+    /** Adds a wait for a contended lock. */
     void waitedForLock(String lock, long ns, Stack stack) {
         locks.add(lock + " at " + stack.ours().orElse(stack.top()), ns / NANOS_PER_MS);
     }
 
-    /** A collection stopped all threads. */
+    /** Adds a GC pause. */
     void collected(String name, long pausedNs) {
         pauses.add(name, pausedNs / NANOS_PER_MS);
     }
@@ -54,23 +54,23 @@ final class Profile {
         heapAfterGcBytes = bytes;
     }
 
-    /** What a thread took in a second, as a part of all processors. */
+    /** Adds a thread's CPU load over one second, as a fraction of all processors. */
     void threadCpu(String thread, double share) {
         threads.add(kind(thread), share);
     }
 
-    /** What the process took in a second, as a part of all processors. */
+    /** Adds the process's CPU load over one second, as a fraction of all processors. */
     void processCpu(double share) {
         cpuSum += share;
         cpuCount++;
     }
 
-    /** Threads that do the same go under one name: their numbers become {@code N}. */
+    /** Groups similar threads by replacing the numbers in their names with {@code N}. */
     static String kind(String thread) {
         return NUMBER.matcher(thread).replaceAll("N");
     }
 
-    /** Samples of threads that ran Java code. */
+    /** Returns the number of samples in Java code. */
     long samples() {
         return samples;
     }
@@ -83,7 +83,7 @@ final class Profile {
         return nativeMethods;
     }
 
-    /** Stacks by kind of thread. */
+    /** Returns the stacks by thread group. */
     Map<String, Shares> stacks() {
         return stacks;
     }
@@ -92,27 +92,27 @@ final class Profile {
         return threads;
     }
 
-    /** By type and site, in bytes. */
+    /** Returns the allocated bytes by type and call site. */
     Shares allocations() {
         return allocations;
     }
 
-    /** By lock and site, in ms. */
+    /** Returns the wait time in milliseconds by lock and call site. */
     Shares locks() {
         return locks;
     }
 
-    /** By kind of collection, in ms. */
+    /** Returns the pause time in milliseconds by collector. */
     Shares pauses() {
         return pauses;
     }
 
-    /** Of the last collection; -1 when there was none. */
+    /** Returns the heap usage after the last GC, or -1 if there was none. */
     long heapAfterGcBytes() {
         return heapAfterGcBytes;
     }
 
-    /** Percent of all processors, on average; NaN when nothing told. */
+    /** Returns the mean CPU load in percent of all processors, or NaN without samples. */
     double cpuPercent() {
         return cpuCount == 0 ? Double.NaN : 100 * cpuSum / cpuCount;
     }

@@ -15,33 +15,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf profile}. Exit code 1 when the process cannot be recorded. */
+/** {@code braid perf profile}. Exits with 1 if the process cannot be recorded. */
 @Command(
         name = "profile",
         mixinStandardHelpOptions = true,
         description = {
-            "What a node that runs does: hottest methods, stacks by thread, allocation sites, waits for locks,"
-                    + " collections.",
-            "It records for a while by the JVM's flight recorder, which costs the node some percent; no restart, no"
-                    + " agent. Tables go to standard error, a JSON line to standard output."
+            "Profile a running node: hot methods, stacks by thread, allocation sites, lock contention and GC.",
+            "Uses Java Flight Recorder, which costs a few percent of CPU and needs no restart or agent."
+                    + " Prints tables to standard error and a JSON line to standard output."
         })
 public final class ProfileCommand implements Callable<Integer> {
-    @Option(names = "--pid", paramLabel = "PID", description = "The node's process; of any JVM, in fact.")
+    @Option(names = "--pid", paramLabel = "PID", description = "Process id of the node, or of any other JVM.")
     private Optional<Long> pid = Optional.empty();
 
     @Option(
             names = "--node",
             paramLabel = "PORT",
-            description = "Instead: a port of this machine at which the node listens (Linux).")
+            description = "Find the node by a local port on which it listens (Linux only).")
     private Optional<Integer> port = Optional.empty();
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Recorded (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "30", description = "Recording time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--top", defaultValue = "15", description = "Lines of a table (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--top", defaultValue = "15", description = "Rows per table (default: ${DEFAULT-VALUE}).")
     private int top;
 
-    @Option(names = "--out", paramLabel = "FILE", description = "Keeps the recording, for JDK Mission Control.")
+    @Option(names = "--out", paramLabel = "FILE", description = "Save the recording for JDK Mission Control.")
     private Optional<Path> out = Optional.empty();
 
     @Spec
@@ -50,10 +49,10 @@ public final class ProfileCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (pid.isPresent() == port.isPresent()) {
-            throw new ParameterException(spec.commandLine(), "give --pid or --node");
+            throw new ParameterException(spec.commandLine(), "specify either --pid or --node");
         }
         if (seconds < 1 || top < 1) {
-            throw new ParameterException(spec.commandLine(), "--seconds and --top are at least 1");
+            throw new ParameterException(spec.commandLine(), "--seconds and --top must be at least 1");
         }
         PrintWriter err = spec.commandLine().getErr();
         try {
@@ -71,7 +70,7 @@ public final class ProfileCommand implements Callable<Integer> {
         }
         int at = port.orElseThrow();
         return Listening.pid(at)
-                .orElseThrow(() -> new IOException("no process of this user listens at port " + at + " here"));
+                .orElseThrow(() -> new IOException("no process of this user is listening on local port " + at));
     }
 
     private void profile(long process, PrintWriter err) throws IOException, InterruptedException {
@@ -92,7 +91,7 @@ public final class ProfileCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns how many seconds were recorded. */
+    /** Records the process and returns the duration in seconds. */
     private double record(Jcmd jcmd, Path directory, Path file, PrintWriter err)
             throws IOException, InterruptedException {
         Recording.begin(jcmd, directory);

@@ -6,24 +6,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A profile as tables to read, and as a result line. Stateless. */
+/** Formats a profile as tables and as a result line. Stateless. */
 final class ProfileText {
     private static final int STACKS_OF_A_THREAD = 3;
     private static final double BYTES_PER_MB = 1e6;
 
     private ProfileText() {}
 
-    /** Tables, the heaviest first. */
+    /** Prints the tables, each in descending order. */
     static void print(Profile profile, double seconds, int top, PrintWriter out) {
         out.printf(
                 Locale.ROOT,
-                "%d samples of running threads in %.0f s; the process took %.1f %% of all processors%n",
+                "%d samples of running threads in %.0f s; the process used %.1f %% of all processors%n",
                 profile.samples(),
                 seconds,
                 profile.cpuPercent());
-        table(out, "CPU by kind of thread", profile.threads().top(top), "");
+        table(out, "CPU by thread group", profile.threads().top(top), "");
         table(out, "hottest methods", profile.methods().top(top), "");
-        out.printf("%nhottest stacks by kind of thread, percent of its samples%n");
+        out.printf("%nhottest stacks by thread group, in percent of the group's samples%n");
         for (Map.Entry<String, Shares> thread : profile.stacks().entrySet()) {
             out.printf(
                     Locale.ROOT,
@@ -34,22 +34,26 @@ final class ProfileText {
                 out.printf(Locale.ROOT, "  %6.1f %%  %s%n", stack.percent(), stack.name());
             }
         }
-        table(out, "native code, waiting included", profile.nativeMethods().top(top), "");
+        table(
+                out,
+                "native code, including blocked threads",
+                profile.nativeMethods().top(top),
+                "");
         double mbPerS = profile.allocations().total() / BYTES_PER_MB / seconds;
         table(
                 out,
                 String.format(Locale.ROOT, "allocation sites (%.1f MB/s)", mbPerS),
                 profile.allocations().top(top),
                 "");
-        table(out, "waits for locks", profile.locks().top(top), " ms");
+        table(out, "lock contention", profile.locks().top(top), " ms");
         table(out, "collections", profile.pauses().top(top), " ms of pauses");
         if (profile.heapAfterGcBytes() >= 0) {
-            out.printf(Locale.ROOT, "  heap after the last one: %.1f MB%n", profile.heapAfterGcBytes() / BYTES_PER_MB);
+            out.printf(Locale.ROOT, "  heap after the last GC: %.1f MB%n", profile.heapAfterGcBytes() / BYTES_PER_MB);
         }
         out.flush();
     }
 
-    /** @param unit of the weights, "" to show percents only */
+    /** Prints one table. An empty {@code unit} shows only percentages. */
     private static void table(PrintWriter out, String title, List<Shares.Share> rows, String unit) {
         out.printf("%n%s%n", title);
         if (rows.isEmpty()) {
@@ -61,7 +65,7 @@ final class ProfileText {
             } else {
                 out.printf(
                         Locale.ROOT,
-                        "  %6d times %9.1f%s, at most %.1f  %s%n",
+                        "  %6d times %9.1f%s, max %.1f  %s%n",
                         row.count(),
                         row.weight(),
                         unit,
@@ -71,7 +75,7 @@ final class ProfileText {
         }
     }
 
-    /** Adds the figures; each list of names has one of percents, bytes or ms beside it. */
+    /** Adds the measurements. Each list of names has a parallel list of percentages or milliseconds. */
     static ResultLine put(Profile profile, double seconds, int top, ResultLine line) {
         line.put("samples", profile.samples());
         line.put("cpuPercentOfAllProcessors", profile.cpuPercent());

@@ -12,16 +12,16 @@ import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordedThread;
 import jdk.jfr.consumer.RecordingFile;
 
-/** A flight recording: begun and ended in another JVM, read here. Stateless; blocks. */
+/** Starts and stops a flight recording in another JVM, and reads the file. Stateless; blocks. */
 final class Recording {
     private static final String NAME = "braid-perf-profile";
     private static final String SETTINGS = "profile.jfc";
-    /** A thread that waits for its turn, not one that waits for work. */
+    /** The class name prefix that distinguishes lock contention from idle waiting. */
     private static final String LOCK_CLASS = "java.util.concurrent.locks.Reentrant";
 
     private Recording() {}
 
-    /** Begins; the settings are written beside the recording, where the process must be able to read them. */
+    /** Starts recording. The target process must be able to read the settings file written to the directory. */
     static void begin(Jcmd jcmd, Path directory) throws IOException, InterruptedException {
         Path settings = directory.resolve(SETTINGS);
         try (InputStream in = Recording.class.getResourceAsStream(SETTINGS)) {
@@ -29,11 +29,11 @@ final class Recording {
         }
         String answer = jcmd.run("JFR.start", "name=" + NAME, "settings=" + settings, "disk=true");
         if (!answer.contains("Started recording")) {
-            throw new IOException("no flight recording can be begun: " + answer);
+            throw new IOException("cannot start a flight recording: " + answer);
         }
     }
 
-    /** Ends it, and has it written to a file. */
+    /** Stops recording and writes the recording to a file. */
     static void end(Jcmd jcmd, Path file) throws IOException, InterruptedException {
         String answer = jcmd.run("JFR.stop", "name=" + NAME, "filename=" + file);
         if (!Files.exists(file)) {
@@ -41,12 +41,12 @@ final class Recording {
         }
     }
 
-    /** Ends it, and drops what it has. */
+    /** Stops recording and discards the data. */
     static void drop(Jcmd jcmd) throws IOException, InterruptedException {
         jcmd.run("JFR.stop", "name=" + NAME);
     }
 
-    /** Adds up a file. */
+    /** Aggregates a recording file. */
     static Profile read(Path file) throws IOException {
         Profile profile = new Profile();
         try (RecordingFile events = new RecordingFile(file)) {
@@ -100,7 +100,7 @@ final class Recording {
         return thread.getJavaName() == null ? thread.getOSName() : thread.getJavaName();
     }
 
-    /** As in source: {@code byte[]}, not {@code [B}. */
+    /** Returns the type name in source form: {@code byte[]} rather than {@code [B}. */
     private static String name(RecordedClass type) {
         if (type == null) {
             return "?";

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Adds up weights by name, and says who has most. Owned by one thread. */
+/** Sums weights by name and ranks the names. Owned by one thread. */
 final class Shares {
     private final Map<String, Sum> sums = new HashMap<>();
     private double total;
@@ -17,10 +17,10 @@ final class Shares {
     }
 
     /**
-     * A name's part.
+     * The total of one name.
      *
-     * @param percent of all weights
-     * @param count how often it was added
+     * @param percent its percentage of all weights
+     * @param count the number of additions
      * @param most the largest single weight
      */
     record Share(String name, double weight, double percent, long count, double most) {}
@@ -37,7 +37,7 @@ final class Shares {
         return total;
     }
 
-    /** The heaviest first; of equal ones, in the order of their names. */
+    /** Returns the largest totals in descending order, breaking ties by name. */
     List<Share> top(int limit) {
         return sums.entrySet().stream()
                 .map(entry -> share(entry.getKey(), entry.getValue()))

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Frames of a thread, the innermost first, each {@code package.Class.method}. Immutable.
- */
+/** The frames of a stack as {@code package.Class.method}, innermost first. Immutable. */
 record Stack(List<String> frames) {
     private static final String OURS = "io.braid.";
 
@@ -14,24 +12,24 @@ record Stack(List<String> frames) {
         frames = List.copyOf(frames);
     }
 
-    /** The method that ran; "" for an empty stack. */
+    /** Returns the innermost frame, or an empty string for an empty stack. */
     String top() {
         return frames.isEmpty() ? "" : frames.get(0);
     }
 
-    /** The innermost method of Braid, which is where something can be changed. */
+    /** Returns the innermost frame in Braid's code. */
     Optional<String> ours() {
         return frames.stream().filter(frame -> frame.startsWith(OURS)).findFirst();
     }
 
-    /** The method that ran, and which of ours called it. */
+    /** Returns the innermost frame and its nearest caller in Braid's code. */
     String site() {
         return ours().filter(frame -> !frame.equals(top()))
                 .map(frame -> top() + " < " + frame)
                 .orElse(top());
     }
 
-    /** The first frames as one text, the innermost first. */
+    /** Joins the innermost frames into one string. */
     String text(int depth) {
         return frames.stream().limit(depth).collect(Collectors.joining(" < "));
     }

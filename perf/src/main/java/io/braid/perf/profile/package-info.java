@@ -1,5 +1,6 @@
 /**
- * {@code braid perf profile}: what a node that runs does with its time and memory, by a short flight recording. Read {@link
- * io.braid.perf.profile.ProfileCommand} first; {@link io.braid.perf.profile.Profile} adds up events and knows no files.
+ * Two CPU profilers. {@link io.braid.perf.profile.ProfileCommand} attaches to a running node with Java Flight Recorder.
+ * {@code AccountCommand} starts Braid and Apache Kafka nodes and breaks down their CPU time per GB with async-profiler,
+ * using the classification in {@code PartRules}.
  */
 package io.braid.perf.profile;

@@ -8,29 +8,30 @@ import java.util.OptionalDouble;
 import java.util.function.Predicate;
 
 /**
- * One metric of one case, of ours and of theirs. Immutable.
+ * One metric of one case, for the candidate and the baseline. Immutable.
  *
- * @param title of the case
- * @param ours empty when there is no figure, and so theirs
+ * @param title the title of the case
+ * @param ours the candidate's sample, if measured
+ * @param theirs the baseline's sample, if measured
  */
 record Comparison(String title, ReportedMetric metric, Optional<Sample> ours, Optional<Sample> theirs) {
 
-    /** How ours stands to theirs. */
+    /** The candidate's result relative to the baseline. */
     enum Verdict {
         BETTER,
         WORSE,
-        /** The medians differ by less than a twentieth, or the ranges of several runs overlap. */
+        /** The medians differ by less than 5%, or the ranges of repeated runs overlap. */
         NO_DIFFERENCE,
-        /** One of them is missing, or theirs is 0. */
+        /** A sample is missing, or the baseline is 0. */
         UNKNOWN
     }
 
     private static final double NEAR = 0.05;
 
     /**
-     * All metrics of each case that has a figure on either side, in the order of the lines.
+     * Compares every metric that at least one side measured, in the order of the result lines.
      *
-     * @param ours which lines those are
+     * @param ours selects the candidate's lines
      */
     static List<Comparison> of(List<Result> results, Predicate<Result> ours, Predicate<Result> theirs) {
         List<Comparison> all = new ArrayList<>();
@@ -57,7 +58,7 @@ record Comparison(String title, ReportedMetric metric, Optional<Sample> ours, Op
                 .toList());
     }
 
-    /** Ours through theirs, by the medians; empty where that says nothing. */
+    /** Returns the candidate's median divided by the baseline's, or empty if that is undefined. */
     OptionalDouble ratio() {
         return ours.isPresent() && theirs.isPresent() && theirs.get().median() != 0
                 ? OptionalDouble.of(ours.get().median() / theirs.get().median())

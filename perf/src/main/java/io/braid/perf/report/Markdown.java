@@ -2,7 +2,7 @@ package io.braid.perf.report;
 
 import java.util.List;
 
-/** A page as it is written. Owned by one thread. */
+/** Builds a Markdown page. Owned by one thread. */
 final class Markdown {
     private final StringBuilder text = new StringBuilder();
 
@@ -19,7 +19,7 @@ final class Markdown {
         return line("");
     }
 
-    /** Cells that are too few are left empty. */
+    /** Appends a table, padding short rows with empty cells. */
     Markdown table(List<String> head, List<List<String>> rows) {
         row(head, head.size());
         line("|" + "---|".repeat(head.size()));
@@ -47,7 +47,7 @@ final class Markdown {
         return this;
     }
 
-    /** What was written, with one line break at its end. */
+    /** Returns the page with exactly one trailing newline. */
     String text() {
         return text.toString().stripTrailing() + "\n";
     }

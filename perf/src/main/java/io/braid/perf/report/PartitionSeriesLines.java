@@ -8,16 +8,16 @@ import java.util.OptionalDouble;
 import java.util.TreeSet;
 
 /**
- * The lines of one series over numbers of partitions: the same case on both brokers. Immutable.
+ * The results of one series of partition counts, for both brokers. Immutable.
  *
- * @param lines of the workload {@code partitions}, all of one case
+ * @param lines the {@code partitions} result lines of one case
  */
 record PartitionSeriesLines(List<Result> lines) {
     PartitionSeriesLines {
         lines = List.copyOf(lines);
     }
 
-    /** Every series there is, in the order of the lines. */
+    /** Returns all series, in the order of the result lines. */
     static List<PartitionSeriesLines> of(List<Result> results) {
         List<Result> all = results.stream()
                 .filter(result -> result.workload().equals("partitions"))
@@ -38,19 +38,19 @@ record PartitionSeriesLines(List<Result> lines) {
         return lines.get(0).title();
     }
 
-    /** Of both brokers, without those at which one stopped. */
+    /** Returns the partition counts that at least one broker reached. */
     List<Long> counts() {
         TreeSet<Long> counts = new TreeSet<>();
         reached().forEach(line -> counts.add((long) line.number("partitions").orElse(0)));
         return List.copyOf(counts);
     }
 
-    /** Lines of numbers of partitions that were reached. */
+    /** Returns the lines of the partition counts that were reached. */
     List<Result> reached() {
         return lines.stream().filter(line -> line.text("stopped").isEmpty()).toList();
     }
 
-    /** A figure; the median where the same number was done several times. */
+    /** Returns the sample of one metric over all runs with the given partition count. */
     Optional<Sample> figure(String broker, long partitions, ReportedMetric metric) {
         return Sample.of(reached().stream()
                 .filter(line -> line.broker().equals(broker))
@@ -61,7 +61,7 @@ record PartitionSeriesLines(List<Result> lines) {
                 .toList());
     }
 
-    /** All figures at the numbers that both brokers reached. */
+    /** Compares all metrics at the partition counts that both brokers reached. */
     List<Comparison> comparisons() {
         List<Comparison> all = new ArrayList<>();
         for (long count : counts()) {
@@ -77,7 +77,7 @@ record PartitionSeriesLines(List<Result> lines) {
         return all;
     }
 
-    /** A row for each metric and broker with a column for each number of partitions. */
+    /** Returns one row per metric and broker, with one column per partition count. */
     List<List<String>> rows() {
         List<List<String>> rows = new ArrayList<>();
         for (ReportedMetric metric : ReportedMetric.OF_PARTITIONS) {
@@ -99,7 +99,7 @@ record PartitionSeriesLines(List<Result> lines) {
         return head;
     }
 
-    /** Lines that say why a broker went no further. */
+    /** Returns the lines that explain why a broker stopped. */
     List<Result> stops() {
         return lines.stream().filter(line -> !line.text("stopped").isEmpty()).toList();
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 
-/** Which pictures a run gives, and what is in them. Pure; a picture without figures is not there. */
+/** Builds the charts of a report, omitting those without data. Pure. */
 final class Pictures {
     private static final Axis PARTITIONS = new Axis("partitions", true);
     private static final Map<String, String> PERCENTILES = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ final class Pictures {
         this.results = List.copyOf(results);
     }
 
-    /** Lines over numbers of partitions. */
+    /** Returns the line charts over partition counts. */
     List<Plot> lines() {
         List<Plot> plots = new ArrayList<>();
         plots.add(new Plot(
@@ -49,17 +49,17 @@ final class Pictures {
                                 new Shown("mbPerS", ", Braid's client", 1, Line.DASHED, "braid")))));
         plots.add(new Plot(
                 "memory",
-                "Memory of a node with that many partitions",
+                "Node memory by partition count",
                 PARTITIONS,
                 new Axis("MB", true),
                 overPartitions(
                         "partitions",
                         List.of(
                                 new Shown("rssBytes", ": RSS", 1e-6, Line.SOLID),
-                                new Shown("heapAfterGcBytes", ": heap after collection", 1e-6, Line.DASHED)))));
+                                new Shown("heapAfterGcBytes", ": heap after GC", 1e-6, Line.DASHED)))));
         plots.add(new Plot(
                 "restart",
-                "From the start of the process until 200 random partitions acknowledge",
+                "Time from process start until 200 random partitions accept writes",
                 PARTITIONS,
                 new Axis("s", true),
                 overPartitions(
@@ -72,7 +72,7 @@ final class Pictures {
                 .toList();
     }
 
-    /** Bars. */
+    /** Returns the bar charts. */
     List<BarPlot> bars() {
         List<BarPlot> plots = new ArrayList<>();
         List<String> cases = results.stream()
@@ -88,8 +88,10 @@ final class Pictures {
     }
 
     /**
-     * @param suffix of the series' name behind the broker's
-     * @param client the library that was used
+     * A field to plot.
+     *
+     * @param suffix the text after the broker name in the series name
+     * @param client the client library
      */
     private record Shown(String field, String suffix, double scale, Line line, String client) {
         Shown(String field, String suffix, double scale, Line line) {
@@ -176,14 +178,14 @@ final class Pictures {
                 ? Optional.empty()
                 : Optional.of(new BarPlot(
                         "failover",
-                        "kill -9 of one of three brokers: longest gap between acknowledgements on its partitions",
+                        "Longest write pause on a killed broker's partitions (kill -9, three brokers)",
                         cases,
                         "ms",
                         true,
                         series));
     }
 
-    /** NaN without values. */
+    /** Returns the median of a field, or NaN if it has no values. */
     private static double median(List<Result> lines, String field) {
         return Sample.of(lines.stream()
                         .map(line -> line.number(field))

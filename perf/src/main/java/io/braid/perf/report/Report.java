@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * The page of a run: what is worse than Apache Kafka and what is better, the tables behind it, the pictures, the machine and the
- * settings. Pure: the same lines give the same page.
- */
+/** Renders the report of a comparison: the verdicts, tables and charts, the machine and the settings. Pure. */
 final class Report {
     private static final double QUIET_PERCENT = 10;
 
@@ -18,12 +15,12 @@ final class Report {
     private final String made;
 
     /**
-     * A page about results.
+     * Creates a report.
      *
-     * @param results in the order in which they were measured
-     * @param pictures names of their files, without endings
-     * @param link what the pictures' names begin with in links, empty or a directory with its slash
-     * @param made the command that made the page, and what it read
+     * @param results the results in measurement order
+     * @param pictures the chart file names without extensions
+     * @param link the link prefix for charts: empty, or a directory with a trailing slash
+     * @param made a sentence that names the generating command and its input
      */
     Report(List<Result> results, List<String> pictures, String link, String made) {
         this.results = List.copyOf(results);
@@ -32,14 +29,14 @@ final class Report {
         this.made = made;
     }
 
-    /** In Markdown. */
+    /** Returns the report as Markdown. */
     String text() {
         Markdown page = new Markdown();
-        page.heading(1, "Braid beside Apache Kafka, measured " + day());
-        page.paragraph("Both brokers ran in turn on the same machine with the same heap, never at once; figures are"
-                + " medians of the runs with the least and the most in brackets. A ratio is Braid's median through"
-                + " Kafka's. Medians within a twentieth of each other, and ranges that overlap, count as no difference."
-                + (quick() ? " **A quick run**: short measurements, and few of them." : ""));
+        page.heading(1, "Braid compared with Apache Kafka, measured " + day());
+        page.paragraph("The brokers ran one at a time on the same machine with the same heap size. Values are"
+                + " medians, with the minimum and maximum in parentheses. A ratio is Braid's median divided by"
+                + " Kafka's. Medians within 5% of each other and overlapping ranges count as no difference."
+                + (quick() ? " **This was a quick run** with few, short measurements." : ""));
         List<Comparison> brokers = Comparison.of(results, ours(Side.BRAID), ours(Side.KAFKA));
         List<PartitionSeriesLines> allSeries = PartitionSeriesLines.of(results);
         verdicts(
@@ -47,7 +44,7 @@ final class Report {
                 Stream.concat(brokers.stream(), allSeries.stream().flatMap(series -> series.comparisons().stream()))
                         .toList());
         if (!brokers.isEmpty()) {
-            page.heading(2, "The brokers, with kafka-clients").table(HEAD, rows(brokers));
+            page.heading(2, "Brokers, with kafka-clients").table(HEAD, rows(brokers));
         }
         clients(page);
         allSeries.forEach(series -> series(page, series));
@@ -55,7 +52,7 @@ final class Report {
         pictures(page);
         noise(page);
         machine(page);
-        page.heading(2, "How this page was made").paragraph(made);
+        page.heading(2, "How this page was generated").paragraph(made);
         return page.text();
     }
 
@@ -98,9 +95,9 @@ final class Report {
             return;
         }
         page.heading(2, "Worse than Apache Kafka");
-        page.list(worse.isEmpty() ? List.of("nothing that was measured on both") : worse);
+        page.list(worse.isEmpty() ? List.of("none") : worse);
         page.heading(2, "Better than Apache Kafka");
-        page.list(better.isEmpty() ? List.of("nothing that was measured on both") : better);
+        page.list(better.isEmpty() ? List.of("none") : better);
         if (!same.isEmpty()) {
             page.heading(2, "No difference").list(same);
         }
@@ -132,24 +129,24 @@ final class Report {
                             mark(one.verdict()))));
         }
         if (!rows.isEmpty()) {
-            page.heading(2, "The clients, on both brokers")
-                    .paragraph("A ratio is the figure with Braid's client through that with kafka-clients.")
+            page.heading(2, "Clients, on both brokers")
+                    .paragraph("A ratio is the result with Braid's client divided by the result with kafka-clients.")
                     .table(List.of("load", "broker", "figure", "Braid's client", "kafka-clients", "ratio", ""), rows);
         }
     }
 
     private static void series(Markdown page, PartitionSeriesLines series) {
-        page.heading(2, "Numbers of partitions: " + series.title()).table(series.head(), series.rows());
+        page.heading(2, "Partition scaling: " + series.title()).table(series.head(), series.rows());
         for (Result stop : series.stops()) {
             String broker = stop.broker().equals(Side.BRAID.broker()) ? Side.BRAID.title() : Side.KAFKA.title();
-            page.paragraph("**" + broker + " stopped on the way to "
-                    + Sample.number(stop.number("partitions").orElse(0)) + " partitions**, with "
-                    + Sample.number(stop.number("partitionsMade").orElse(0)) + " made: " + stop.text("stopped"));
+            page.paragraph("**" + broker + " did not reach "
+                    + Sample.number(stop.number("partitions").orElse(0)) + " partitions** and stopped at "
+                    + Sample.number(stop.number("partitionsMade").orElse(0)) + ": " + stop.text("stopped"));
             page.code(stop.texts("logLines"));
         }
     }
 
-    /** What a run could not measure, unless a later one did. */
+    /** Lists the failed workloads that no later run completed. */
     private void failures(Markdown page) {
         List<String> failed = results.stream()
                 .filter(result -> result.workload().equals("failed"))
@@ -162,7 +159,7 @@ final class Report {
                 .distinct()
                 .toList();
         if (!failed.isEmpty()) {
-            page.heading(2, "What could not be measured").list(failed);
+            page.heading(2, "Failed measurements").list(failed);
         }
     }
 
@@ -174,7 +171,7 @@ final class Report {
         }
     }
 
-    /** What else the machine did meanwhile. */
+    /** Reports the background CPU load during the measurements. */
     private void noise(Markdown page) {
         List<Result> measured = results.stream()
                 .filter(result -> result.number("otherCpuPercent").isPresent())
@@ -186,9 +183,9 @@ final class Report {
                         .map(result -> result.number("otherCpuPercent").orElse(0))
                         .toList())
                 .orElseThrow();
-        page.heading(2, "How quiet the machine was");
-        page.paragraph("CPU of anything but brokers and clients while measuring, in percent of a core: median "
-                + Sample.number(other.median()) + ", most " + Sample.number(other.most()) + ".");
+        page.heading(2, "Background load");
+        page.paragraph("CPU used by other processes during the measurements, in percent of a core: median "
+                + Sample.number(other.median()) + ", maximum " + Sample.number(other.most()) + ".");
         List<String> loud = measured.stream()
                 .filter(result -> result.number("otherCpuPercent").orElse(0) > QUIET_PERCENT)
                 .map(result -> result.title() + ", " + result.broker() + ", " + result.client() + " client: "
@@ -204,7 +201,7 @@ final class Report {
                 .filter(result -> result.workload().equals("machine"))
                 .findFirst()
                 .ifPresent(machine -> {
-                    page.heading(2, "The machine");
+                    page.heading(2, "Machine");
                     List<List<String>> rows = new ArrayList<>();
                     machine.members().forEach((name, value) -> {
                         if (!List.of("workload", "at").contains(name)) {
@@ -217,8 +214,8 @@ final class Report {
                 .filter(result -> result.workload().equals("settings"))
                 .toList();
         if (!settings.isEmpty()) {
-            page.heading(2, "The settings");
-            page.paragraph("What is not named has its default.");
+            page.heading(2, "Settings");
+            page.paragraph("All other settings have their default values.");
             page.table(
                     List.of("nodes", "started with"),
                     settings.stream()
@@ -248,7 +245,7 @@ final class Report {
         return results.stream().anyMatch(result -> result.text("quick").equals("true"));
     }
 
-    /** Whether anything measured is in the lines. */
+    /** Returns whether the lines contain any measurement. */
     static boolean hasFigures(List<Result> results) {
         return results.stream()
                 .anyMatch(result -> !ReportedMetric.of(result.workload()).isEmpty()

@@ -17,28 +17,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf report}: result lines as a page. */
+/** {@code braid perf report}: renders result lines as a report. */
 @Command(
         name = "report",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Makes a page of tables and pictures (SVG and PNG) from the result lines of a comparison.")
+        description = "Generate a report with tables and charts (SVG and PNG) from the result lines of a comparison.")
 public final class ReportCommand implements Callable<Integer> {
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Result lines, as perf/compare.sh leaves them.")
+    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Result files written by perf/compare.sh.")
     private List<Path> files;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
             required = true,
-            description = "For README.md and the pictures; made when it is not there.")
+            description = "Directory for README.md and the charts; created if missing.")
     private Path out;
 
     @Option(
             names = "--page",
             paramLabel = "FILE",
-            description = "Writes the page there too, with links to the pictures in --out.")
+            description = "Also write the report to this file, with links to the charts in --out.")
     private Optional<Path> page = Optional.empty();
 
     @Spec
@@ -51,7 +51,7 @@ public final class ReportCommand implements Callable<Integer> {
             results.addAll(Result.read(file));
         }
         if (!Report.hasFigures(results)) {
-            spec.commandLine().getErr().println("report: no figures in " + names(files));
+            spec.commandLine().getErr().println("report: no measurements in " + names(files));
             return 1;
         }
         Files.createDirectories(out);
@@ -76,9 +76,8 @@ public final class ReportCommand implements Callable<Integer> {
     }
 
     private void write(Path file, List<Result> results, List<String> pictures, String link) throws IOException {
-        String made =
-                "`perf/compare.sh` measured (docs/internals/measuring.md says more), `bin/braid perf report` made this page from "
-                        + names(files) + ".";
+        String made = "Measured with `perf/compare.sh` (see docs/internals/measuring.md) and rendered by `bin/braid"
+                + " perf report` from " + names(files) + ".";
         Files.writeString(file, new Report(results, pictures, link, made).text());
     }
 

@@ -7,17 +7,16 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * A figure that reports show. Immutable.
+ * A metric shown in reports. Immutable.
  *
- * @param field of a result line
- * @param title with the unit
- * @param scale what a value is multiplied by to come to that unit
- * @param better which way is good
+ * @param field the field name in a result line
+ * @param title the display name, including the unit
+ * @param scale the factor that converts a value to that unit
+ * @param better whether higher or lower values are better
  */
 record ReportedMetric(String field, String title, double scale, Better better) {
     private static final double MB = 1e-6;
 
-    /** Which of two values is the good one. */
     enum Better {
         HIGHER,
         LOWER
@@ -41,10 +40,10 @@ record ReportedMetric(String field, String title, double scale, Better better) {
             entry(
                     "groups-rebalance",
                     List.of(
-                            lower("joinMs", "until all members share all partitions, ms"),
-                            lower("oneJoinsMs", "one more member, ms"),
-                            lower("oneLeavesMs", "one member less, ms"),
-                            lower("idleCpuPercent", "broker CPU of the group at rest, percent of a core"))),
+                            lower("joinMs", "initial rebalance, ms"),
+                            lower("oneJoinsMs", "rebalance after a join, ms"),
+                            lower("oneLeavesMs", "rebalance after a leave, ms"),
+                            lower("idleCpuPercent", "broker CPU with a stable group, percent of a core"))),
             entry(
                     "groups-many",
                     List.of(
@@ -59,67 +58,65 @@ record ReportedMetric(String field, String title, double scale, Better better) {
                     List.of(
                             P50,
                             P99,
-                            lower("endedP50Ms", "p50 until all partitions have ended, ms"),
+                            lower("endedP50Ms", "p50 until all markers are written, ms"),
                             lower("cpuMsPerTransaction", "broker CPU, ms/transaction"))),
             entry(
                     "connections",
                     List.of(
                             lower("aloneP99Ms", "p99 before, ms"),
-                            lower("besideP99Ms", "p99 meanwhile, ms"),
-                            lower("openedSeconds", "until all are open, s"))),
+                            lower("besideP99Ms", "p99 while connecting, ms"),
+                            lower("openedSeconds", "time to open all connections, s"))),
             entry(
                     "tenants",
                     List.of(
                             lower("aloneP99Ms", "p99 alone, ms"),
-                            lower("besideP99Ms", "p99 beside the other, ms"),
-                            higher("boundedMbPerS", "the other, MB/s"))),
+                            lower("besideP99Ms", "p99 with the throttled tenant, ms"),
+                            higher("boundedMbPerS", "throttled tenant, MB/s"))),
             entry(
                     "catch-up",
                     List.of(
                             MB_PER_S,
                             CPU_PER_GB,
-                            lower("aloneP99Ms", "p99 of the writer alone, ms"),
-                            lower("besideP99Ms", "p99 of the writer meanwhile, ms"))),
+                            lower("aloneP99Ms", "producer p99 alone, ms"),
+                            lower("besideP99Ms", "producer p99 during the read, ms"))),
             entry("transactions-steady", List.of(MB_PER_S, CPU_PER_GB)),
             entry(
                     "transactions-ids",
-                    List.of(higher("idsPerS", "ids taken/s"), lower("heapBytesPerId", "heap, bytes/id"))),
-            entry(
-                    "start",
-                    List.of(lower("readyMs", "process to ready, ms"), scaled("rssBytes", "RSS when idle, MB", MB))),
+                    List.of(higher("idsPerS", "ids initialized/s"), lower("heapBytesPerId", "heap, bytes/id"))),
+            entry("start", List.of(lower("readyMs", "startup time, ms"), scaled("rssBytes", "RSS when idle, MB", MB))),
             entry(
                     "failover",
                     List.of(
-                            lower("lostGapMedianMs", "gap, partitions of the killed broker, median, ms"),
-                            lower("lostGapMaxMs", "gap, partitions of the killed broker, longest, ms"),
-                            lower("otherGapMaxMs", "gap, all other partitions, longest, ms"))));
+                            lower("lostGapMedianMs", "write pause, killed broker's partitions, median, ms"),
+                            lower("lostGapMaxMs", "write pause, killed broker's partitions, max, ms"),
+                            lower("otherGapMaxMs", "write pause, other partitions, max, ms"))));
 
-    /** Of the series over numbers of partitions, in the order of its table. */
+    /** The metrics of a partition series, in table order. */
     static final List<ReportedMetric> OF_PARTITIONS = List.of(
             lower("createMs", "create, ms"),
-            lower("createdMs", "create until 100 random partitions acknowledge, ms"),
-            lower("metadataRecords", "entries of the metadata log for it"),
+            lower("createdMs", "create until 100 random partitions accept writes, ms"),
+            lower("metadataRecords", "metadata log entries"),
             lower("fillMs", "one record to every partition, ms"),
             higher("fillRecordsPerS", "one record to every partition, records/s"),
-            lower("metadataMs", "Metadata of everything, ms"),
-            scaled("metadataBytes", "Metadata of everything, MB", MB),
-            scaled("heapAfterGcBytes", "heap after collection, MB", MB),
+            lower("metadataMs", "Metadata request for all topics, ms"),
+            scaled("metadataBytes", "Metadata response for all topics, MB", MB),
+            scaled("heapAfterGcBytes", "heap after GC, MB", MB),
             scaled("rssBytes", "RSS, MB", MB),
             lower("fds", "file descriptors"),
             lower("maps", "memory maps"),
             lower("files", "files"),
             scaled("diskBytes", "disk, MB", MB),
             lower("cleanStopMs", "clean stop, ms"),
-            lower("cleanReadyMs", "start after a clean stop until 200 random partitions acknowledge, ms"),
-            lower("killedReadyMs", "start after kill -9 until 200 random partitions acknowledge, ms"),
-            scaled("rssAfterStartBytes", "RSS after the start, MB", MB));
+            lower("cleanReadyMs", "start after a clean stop until 200 random partitions accept writes, ms"),
+            lower("killedReadyMs", "start after kill -9 until 200 random partitions accept writes, ms"),
+            scaled("rssAfterStartBytes", "RSS after startup, MB", MB));
 
-    /** What is shown of a workload; nothing of one that is not known. */
+    /** Returns the metrics of a workload, or an empty list if it is unknown. */
     static List<ReportedMetric> of(String workload) {
         return BY_WORKLOAD.getOrDefault(workload, List.of());
     }
 
-    /** In the metric's unit. */
+    /** Returns the value converted to the metric's unit. */
     OptionalDouble valueIn(Result result) {
         OptionalDouble value = result.number(field);
         return value.isPresent() ? OptionalDouble.of(value.getAsDouble() * scale) : value;

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * One result line as it was read. Immutable.
+ * A parsed result line. Immutable.
  *
- * @param members by name, in the line's order: String, Number, Boolean, List or null
+ * @param members the fields in order; values are String, Number, Boolean, List or null
  */
 record Result(Map<String, Object> members) {
     Result {
@@ -22,9 +22,9 @@ record Result(Map<String, Object> members) {
     }
 
     /**
-     * All lines of a file.
+     * Reads all lines of a file.
      *
-     * @throws IOException the file cannot be read, or a line is no JSON object; which one
+     * @throws IOException if the file is unreadable or a line is not a JSON object
      */
     static List<Result> read(Path file) throws IOException {
         List<Result> results = new ArrayList<>();
@@ -47,40 +47,40 @@ record Result(Map<String, Object> members) {
         return text("workload");
     }
 
-    /** What the comparison calls it; the workload's name where it was run by hand. */
+    /** Returns the case name from the comparison, or the workload name for a manual run. */
     String caseName() {
         return members.get("case") == null ? workload() : text("case");
     }
 
-    /** The case in words. */
+    /** Returns the display name of the case. */
     String title() {
         return members.get("title") == null ? caseName() : text("title");
     }
 
-    /** braid or kafka. */
+    /** Returns {@code braid} or {@code kafka}. */
     String broker() {
         return text("broker");
     }
 
-    /** kafka for kafka-clients, which is also meant where nothing is said; or braid. */
+    /** Returns the client library: {@code braid}, or {@code kafka} by default. */
     String client() {
         return members.get("client") == null ? "kafka" : text("client");
     }
 
-    /** A member as text, empty when it is not there. */
+    /** Returns a field as a string, or an empty string if it is missing. */
     String text(String name) {
         Object value = members.get(name);
         return value == null ? "" : value.toString();
     }
 
-    /** A member, empty when it is not there, null or no number. */
+    /** Returns a field, or empty if it is missing or not a number. */
     OptionalDouble number(String name) {
         return members.get(name) instanceof Number number
                 ? OptionalDouble.of(number.doubleValue())
                 : OptionalDouble.empty();
     }
 
-    /** A list of texts, empty when it is not there. */
+    /** Returns a list field as strings, or an empty list if it is missing. */
     List<String> texts(String name) {
         return members.get(name) instanceof List<?> list
                 ? list.stream().map(String::valueOf).toList()

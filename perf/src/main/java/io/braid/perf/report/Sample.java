@@ -5,13 +5,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The same figure from several runs. Immutable.
+ * The median and range of one metric over several runs. Immutable.
  *
- * @param count of runs
+ * @param count the number of runs
  */
 record Sample(double median, double least, double most, int count) {
 
-    /** Of an even number of values the mean of the two in the middle. Empty without values. */
+    /** Summarizes the values, or returns empty if there are none. */
     static Optional<Sample> of(Collection<Double> values) {
         if (values.isEmpty()) {
             return Optional.empty();
@@ -23,17 +23,17 @@ record Sample(double median, double least, double most, int count) {
         return Optional.of(new Sample(median, sorted[0], sorted[sorted.length - 1], sorted.length));
     }
 
-    /** Whether some value of one lies within the range of the other. */
+    /** Returns whether the two ranges overlap. */
     boolean overlaps(Sample other) {
         return least <= other.most && other.least <= most;
     }
 
-    /** The median and, of several runs, the range. */
+    /** Formats the median and, for several runs, the range. */
     String text() {
         return count == 1 ? number(median) : number(median) + " (" + number(least) + "-" + number(most) + ")";
     }
 
-    /** Three digits that mean something, or all before the point. */
+    /** Formats a number with three significant digits, or as an integer if it is larger. */
     static String number(double value) {
         double size = Math.abs(value);
         if (value == Math.rint(value) && size < 1e15) {

@@ -1,6 +1,6 @@
 package io.braid.perf.report;
 
-/** Whose broker. */
+/** The broker implementation that a result belongs to. */
 enum Side {
     BRAID("Braid"),
     KAFKA("Apache Kafka");
@@ -15,12 +15,12 @@ enum Side {
         return title;
     }
 
-    /** As result lines have it. */
+    /** Returns the name used in result lines. */
     String broker() {
         return name().toLowerCase(java.util.Locale.ROOT);
     }
 
-    /** With either client. */
+    /** Returns whether the result is for this broker, with either client. */
     boolean is(Result result) {
         return result.broker().equals(broker());
     }

@@ -1,5 +1,6 @@
 /**
- * What a run of the comparison says, as a page with tables and pictures, made from its result lines alone. Begin with {@link
- * io.braid.perf.report.ReportCommand}; {@link io.braid.perf.report.Report} is the page. One thread; only the command touches files.
+ * Renders the result lines of a comparison as a page with tables and charts. Start with
+ * {@link io.braid.perf.report.ReportCommand}; {@link io.braid.perf.report.Report} builds the page. Single-threaded;
+ * only the command accesses files.
  */
 package io.braid.perf.report;

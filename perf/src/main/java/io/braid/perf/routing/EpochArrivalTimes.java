@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * When a client's routing table first showed each leader epoch of a topic's partitions. Written by the client's thread; read when the
- * client is closed.
+ * Records when each leader epoch of a topic's partitions first appeared in a client's routing table. Written by the
+ * client's thread and read after the client is closed.
  */
 final class EpochArrivalTimes implements Consumer<RoutingTable> {
     private final String topic;
@@ -44,7 +44,7 @@ final class EpochArrivalTimes implements Consumer<RoutingTable> {
         seen.get(partition).add(new Sighting(leaderEpoch, atMs));
     }
 
-    /** When the table had this leader or a later one; empty if never. */
+    /** Returns the time at which the table first had this leader epoch or a later one, if it ever did. */
     synchronized OptionalLong sawMs(LeaderChange change) {
         return seen.get(change.partition()).stream()
                 .filter(sighting -> sighting.leaderEpoch() >= change.leaderEpoch())

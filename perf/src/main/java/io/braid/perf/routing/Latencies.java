@@ -1,13 +1,16 @@
 package io.braid.perf.routing;
 
-/** How long the records of a load took, from when each was due until it was acknowledged. */
+/** The latencies of a workload, from each record's scheduled time to its acknowledgment. */
 interface Latencies {
-    /** Of all acknowledged records, in ms. */
+    /** Returns the latencies of all acknowledged records in milliseconds. */
     double[] ascendingMs();
 
-    /** The longest of a partition's records that were due between two moments (ms since the epoch); 0 if there were none. */
+    /**
+     * Returns the maximum latency of a partition's records scheduled between two wall-clock times, or 0 if there are
+     * none.
+     */
     double longestMs(int partition, long fromMs, long toMs);
 
-    /** Records that failed for good; none should. */
+    /** Returns the number of records that failed permanently. */
     int failed();
 }

@@ -1,8 +1,8 @@
 package io.braid.perf.routing;
 
 /**
- * A partition has a new leader.
+ * A leader change of one partition.
  *
- * @param appliedMs wall-clock time at which the first broker had applied it, in ms since the epoch
+ * @param appliedMs the wall-clock time at which the first broker applied it
  */
 record LeaderChange(int partition, int leaderEpoch, int leader, long appliedMs) {}

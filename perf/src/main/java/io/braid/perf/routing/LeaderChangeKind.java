@@ -6,9 +6,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** How leaders are changed. */
+/** The method used to change leaders. */
 enum LeaderChangeKind {
-    /** One shard after the other gets another leader, while all nodes run. */
+    /** Elects a new leader for one shard after another while all nodes keep running. */
     ELECT(500) {
         @Override
         void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
@@ -25,7 +25,7 @@ enum LeaderChangeKind {
             }
         }
     },
-    /** Nodes are stopped in turn, and started again. */
+    /** Stops and restarts the nodes in turn. */
     STOP(2_000) {
         @Override
         void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
@@ -38,7 +38,7 @@ enum LeaderChangeKind {
             }
         }
     },
-    /** Nodes are killed in turn, and started again. */
+    /** Kills and restarts the nodes in turn. */
     KILL(10_000) {
         @Override
         void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
@@ -58,7 +58,7 @@ enum LeaderChangeKind {
         this.aroundMs = aroundMs;
     }
 
-    /** Records due so long before and after a change may be held up by it. */
+    /** Returns the window before and after a change in which records may be delayed by it. */
     long aroundMs() {
         return aroundMs;
     }
@@ -70,9 +70,10 @@ enum LeaderChangeKind {
     /**
      * Changes leaders.
      *
-     * @param wanted elections, or nodes that are stopped
-     * @param firstTurn differs from run to run, so that the first leaders are others than the last of the run before
-     * @param pauseMs after each
+     * @param wanted the number of elections or node restarts
+     * @param firstTurn varies between runs, so that a run starts with different leaders than the previous one ended
+     *     with
+     * @param pauseMs the pause after each change
      */
     abstract void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
             throws IOException, InterruptedException, ExecutionException, TimeoutException;

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Measures strategies on a cluster to which nothing happens, in turn and several times: the JVMs go on compiling for minutes, so that
- * whoever was measured last would be the fastest. Blocks; used by one thread.
+ * Measures the strategies on a healthy cluster. It alternates between them over several turns, because JIT compilation
+ * continues for minutes and would favor the one measured last. Used by one thread; blocks.
  */
 final class QuietTurns {
     private final RoutingCluster cluster;
@@ -23,7 +23,7 @@ final class QuietTurns {
     private final int seconds;
     private final int turns;
 
-    /** @param seconds of each strategy in each turn, first one by one and then in large batches */
+    /** Measures each strategy in each turn for {@code seconds} with large batches, and as long with single records. */
     QuietTurns(RoutingCluster cluster, Load load, int seconds, int turns) {
         this.cluster = cluster;
         this.load = load;
@@ -31,7 +31,7 @@ final class QuietTurns {
         this.turns = turns;
     }
 
-    /** The medians of all turns but the first, which warms up. */
+    /** Returns the medians of all turns except the first, which is a warm-up. */
     Map<Strategy, Quiet> measure(List<Strategy> strategies)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Map<Strategy, List<Quiet>> all = new EnumMap<>(Strategy.class);
@@ -55,7 +55,7 @@ final class QuietTurns {
             mbPerS = client.mbPerS(seconds);
         }
         try (StrategyClient client = StrategyClient.steady(cluster, strategy, load)) {
-            client.during(() -> TimeUnit.SECONDS.sleep(1)); // connects, and lets what the batches left behind be done
+            client.during(() -> TimeUnit.SECONDS.sleep(1)); // Connect, and let the brokers finish the bulk load.
             double cpuBefore = cluster.cpuSeconds();
             double[] ms = client.during(() -> TimeUnit.SECONDS.sleep(seconds)).ascendingMs();
             double cpuMicros = (cluster.cpuSeconds() - cpuBefore) * 1e6 / Math.max(1, ms.length);

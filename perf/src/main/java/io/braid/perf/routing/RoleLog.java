@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * When brokers applied new leaders, from their logs, which say it to the ms: {@code time=... event=shard_role shard=5 role=leader
- * leader=2 epoch=7 ...}. Stateless.
+ * Extracts the times of leader changes from broker logs, which have millisecond timestamps: {@code time=...
+ * event=shard_role shard=5 role=leader leader=2 epoch=7 ...}. Stateless.
  */
 final class RoleLog {
     private static final Pattern LINE =
@@ -21,7 +21,6 @@ final class RoleLog {
 
     private RoleLog() {}
 
-    /** A shard at a leader epoch. */
     private record Epoch(int shard, int leaderEpoch) implements Comparable<Epoch> {
         @Override
         public int compareTo(Epoch other) {
@@ -30,10 +29,10 @@ final class RoleLog {
         }
     }
 
-    /** A shard's new leader, as the first broker that applied it says. */
+    /** A shard's new leader, as logged by the first broker that applied the change. */
     record Role(int shard, int leaderEpoch, int leader, long appliedMs) {}
 
-    /** All in the logs, in order of shards and epochs, without those that leave a shard without a leader. */
+    /** Returns the leader changes ordered by shard and epoch, except those that leave a shard leaderless. */
     static Collection<Role> read(List<Path> logs) throws IOException {
         Map<Epoch, Role> first = new TreeMap<>();
         for (Path log : logs) {

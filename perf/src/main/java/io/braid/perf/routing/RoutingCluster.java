@@ -31,7 +31,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 
-/** Three nodes with one topic, whose leaders are changed on purpose. Owned by one thread; blocks. */
+/** A three-broker cluster with one topic whose leaders are changed on demand. Owned by one thread; blocks. */
 final class RoutingCluster implements AutoCloseable {
     static final int NODES = 3;
     private static final int CONTROLLER = NODES + 1;
@@ -42,7 +42,7 @@ final class RoutingCluster implements AutoCloseable {
     private final LocalCluster nodes;
     private final Path command;
     private final int partitions;
-    /** Further arguments of the command that starts a node. */
+    /** Additional start arguments per node. */
     private final Map<Integer, List<String>> more;
 
     private Admin admin;
@@ -57,9 +57,9 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     /**
-     * Three nodes that are brokers and controllers.
+     * Creates three combined broker and controller nodes.
      *
-     * @param directory for the nodes' data and logs
+     * @param directory the directory for data and logs
      */
     static RoutingCluster of(Path directory, String heap, int partitions) throws IOException {
         Path command = BraidNodes.command();
@@ -70,7 +70,7 @@ final class RoutingCluster implements AutoCloseable {
                 Map.of());
     }
 
-    /** Three brokers, and a controller that can be away without them. */
+    /** Creates three brokers and a separate controller, which can fail independently. */
     static RoutingCluster withControllerApart(Path directory, String heap, int partitions) throws IOException {
         Path command = BraidNodes.command();
         Ports ports = Ports.free(CONTROLLER);
@@ -85,18 +85,18 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     private static BraidNodes.Setup setup(Path command, Path directory, int nodes, String heap) {
-        // Leaders change when they are told to, and at no other time.
+        // Leaders must change only on request.
         return new BraidNodes.Setup(command, directory, nodes, heap, Map.of("auto.leader.rebalance.enable", "false"));
     }
 
-    /** Starts the nodes, makes the topic, and learns which shard each of its partitions is in. */
+    /** Starts the nodes, creates the topic and determines the shard of each partition. */
     void start() throws IOException, InterruptedException, ExecutionException, TimeoutException {
         for (int node = 1; node <= nodes.size(); node++) {
             launch(node);
         }
         for (int node = 1; node <= nodes.size(); node++) {
             if (!nodes.awaitReady(node, START)) {
-                throw new IOException("node " + node + " did not come to serve: see " + nodes.log(node));
+                throw new IOException("node " + node + " did not become ready; see " + nodes.log(node));
             }
         }
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", "braid-perf-admin"));
@@ -125,20 +125,20 @@ final class RoutingCluster implements AutoCloseable {
         return found;
     }
 
-    /** Of the brokers. */
+    /** Returns the client addresses of the brokers. */
     String bootstrap() {
         return IntStream.rangeClosed(1, NODES)
                 .mapToObj(node -> "127.0.0.1:" + nodes.address(node).getPort())
                 .collect(Collectors.joining(","));
     }
 
-    /** Where the first broker is a gateway. */
+    /** Returns the gateway address of the first broker. */
     String gateway() {
         String all = nodes.gateways();
         return all.substring(0, all.indexOf(','));
     }
 
-    /** CPU seconds that the brokers have used. */
+    /** Returns the total CPU time of the brokers. */
     double cpuSeconds() {
         return NodeProcessFigures.cpuSeconds(
                 IntStream.rangeClosed(1, NODES).mapToObj(nodes::pid).toList());
@@ -148,7 +148,7 @@ final class RoutingCluster implements AutoCloseable {
         return topics.topic(0);
     }
 
-    /** What the brokers applied between two moments, for partitions of the topic. */
+    /** Returns the leader changes of the topic's partitions between two wall-clock times. */
     List<LeaderChange> changes(long fromMs, long toMs) throws IOException {
         List<Path> logs = IntStream.rangeClosed(1, NODES).mapToObj(nodes::log).toList();
         Collection<RoleLog.Role> roles = RoleLog.read(logs);
@@ -163,12 +163,10 @@ final class RoutingCluster implements AutoCloseable {
         return changes;
     }
 
-    // ---- changes on purpose
-
     /**
-     * Makes another node the preferred leader of all the topic's shards. Changes no leader.
+     * Changes the preferred leader of all the topic's shards without triggering an election.
      *
-     * @param turn counts; each asks for the next node
+     * @param turn selects the node; consecutive values select consecutive nodes
      */
     void prefer(int turn) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(command.toString(), "shards", "move"));
@@ -180,11 +178,10 @@ final class RoutingCluster implements AutoCloseable {
         line.addAll(List.of("--to", to, "--bootstrap", bootstrap()));
         Commands.Outcome outcome = Commands.run(COMMAND, line, Map.of("BRAID_BUILD", "off"));
         if (!outcome.ok()) {
-            throw new IOException("shards do not move to " + to + ": " + outcome.output());
+            throw new IOException("cannot move the shards to " + to + ": " + outcome.output());
         }
     }
 
-    /** A partition of each of the topic's shards. */
     List<Integer> onePartitionOfEachShard() {
         return partitionsByShard.values().stream()
                 .map(list -> list.get(0))
@@ -192,7 +189,7 @@ final class RoutingCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Has the preferred leader of a partition's shard lead it; false when it did already. */
+    /** Elects the preferred leader of a partition's shard. Returns false if it was already the leader. */
     boolean elect(int partition) throws InterruptedException, ExecutionException, TimeoutException {
         TopicPartition at = new TopicPartition(topic(), partition);
         Throwable error = admin.electLeaders(ElectionType.PREFERRED, Set.of(at))
@@ -206,43 +203,43 @@ final class RoutingCluster implements AutoCloseable {
         throw new ExecutionException(error);
     }
 
-    /** Every shard is led by its preferred leader. */
+    /** Elects the preferred leader of every shard. */
     void electAll() throws InterruptedException, ExecutionException, TimeoutException {
         for (int partition : onePartitionOfEachShard()) {
             elect(partition);
         }
     }
 
-    /** The controller that stands apart is killed, and started again after a while. */
+    /** Kills the separate controller and restarts it after the given time. */
     void leaveAlone(long ms) throws IOException, InterruptedException {
         nodes.kill(CONTROLLER);
         TimeUnit.MILLISECONDS.sleep(ms);
         launch(CONTROLLER);
         if (!nodes.awaitReady(CONTROLLER, START)) {
-            throw new IOException("the controller did not come back: see " + nodes.log(CONTROLLER));
+            throw new IOException("the controller did not restart; see " + nodes.log(CONTROLLER));
         }
     }
 
-    /** SIGTERM: it hands its leadership over before it goes. */
+    /** Sends SIGTERM, so that the node hands over leadership before it exits. */
     void stop(int node) throws IOException, InterruptedException {
         nodes.stop(node);
     }
 
-    /** kill -9: the controllers find out. */
+    /** Sends SIGKILL, so that the controllers must detect the failure. */
     void kill(int node) throws InterruptedException {
         nodes.kill(node);
     }
 
-    /** Starts a node again, and returns when it is in sync with all leaders. */
+    /** Restarts a node and waits until it is in every ISR. */
     void restart(int node) throws IOException, InterruptedException, ExecutionException, TimeoutException {
         launch(node);
         if (!nodes.awaitReady(node, START)) {
-            throw new IOException("node " + node + " did not come back: see " + nodes.log(node));
+            throw new IOException("node " + node + " did not restart; see " + nodes.log(node));
         }
         long deadlineNs = System.nanoTime() + START.toNanos();
         while (!allInSync()) {
             if (System.nanoTime() > deadlineNs) {
-                throw new IOException("node " + node + " came back, and is not in sync after " + START);
+                throw new IOException("node " + node + " restarted but is still not in sync after " + START);
             }
             TimeUnit.MILLISECONDS.sleep(100);
         }

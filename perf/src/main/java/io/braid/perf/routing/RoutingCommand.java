@@ -22,16 +22,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf routing}. Exit code 1 when a record failed, or a leader change was never seen by the watch. */
+/** {@code braid perf routing}. Exits with 1 if a record fails or the metadata watch misses a leader change. */
 @Command(
         name = "routing",
         subcommands = {StrategiesCommand.class},
         mixinStandardHelpOptions = true,
         description = {
-            "Compares three ways of learning who leads, while leaders change under load: by errors (Kafka's), by"
-                    + " asking at an interval, and by the metadata watch.",
-            "It starts three nodes of its own, whose logs say when a change was applied. A JSON line for each way goes"
-                    + " to standard output, a table to standard error."
+            "Compare three ways to discover new leaders under load: on errors (as Kafka clients do), by"
+                    + " periodic refresh, and with the metadata watch.",
+            "Starts three nodes and reads the time of each leader change from their logs. Prints one JSON"
+                    + " line per mode to standard output and a table to standard error."
         })
 public final class RoutingCommand implements Callable<Integer> {
     private static final Duration CLOSE = Duration.ofSeconds(30);
@@ -41,50 +41,55 @@ public final class RoutingCommand implements Callable<Integer> {
             paramLabel = "error|periodic|watch,...",
             split = ",",
             defaultValue = "error,periodic,watch",
-            description = "Which, in this order (default: ${DEFAULT-VALUE}).")
+            description = "Modes to run, in order (default: ${DEFAULT-VALUE}).")
     private List<String> ways = new ArrayList<>();
 
     @Option(
             names = "--kind",
             paramLabel = "elect|stop|kill",
             defaultValue = "elect",
-            description = "How leaders change: elections shard by shard, or nodes stopped (SIGTERM) or killed in turn"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Cause of leader changes: elections, SIGTERM or SIGKILL (default: ${DEFAULT-VALUE}).")
     private String kind;
 
     @Option(
             names = "--changes",
             paramLabel = "N",
             defaultValue = "60",
-            description = "Elections, or nodes stopped, for each way (default: ${DEFAULT-VALUE}).")
+            description = "Elections or node restarts per mode (default: ${DEFAULT-VALUE}).")
     private int changes;
 
-    @Option(names = "--pause-ms", defaultValue = "300", description = "After each (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--pause-ms",
+            defaultValue = "300",
+            description = "Pause after each change (default: ${DEFAULT-VALUE}).")
     private long pauseMs;
 
     @Option(
             names = "--interval-ms",
             defaultValue = "1000",
-            description = "At which the periodic way asks (default: ${DEFAULT-VALUE}).")
+            description = "Refresh interval of the periodic mode (default: ${DEFAULT-VALUE}).")
     private long intervalMs;
 
-    @Option(names = "--partitions", defaultValue = "12", description = "Of the topic (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--partitions",
+            defaultValue = "12",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
-    @Option(names = "--rate", defaultValue = "2000", description = "Records a second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "2000", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--size", defaultValue = "1024", description = "Bytes of a value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "Of load before the first change of each way (default: ${DEFAULT-VALUE}).")
+            description = "Warm-up time per mode (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
-    @Option(names = "--heap", defaultValue = "512m", description = "Of each node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--heap", defaultValue = "512m", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
     @Spec
@@ -92,8 +97,10 @@ public final class RoutingCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        require(changes >= 1 && partitions >= 1 && rate >= 1, "--changes, --partitions and --rate are at least 1");
-        require(pauseMs >= 0 && intervalMs >= 1 && warmUpSeconds >= 0 && size >= 0, "a time or size is below zero");
+        require(changes >= 1 && partitions >= 1 && rate >= 1, "--changes, --partitions and --rate must be at least 1");
+        require(
+                pauseMs >= 0 && intervalMs >= 1 && warmUpSeconds >= 0 && size >= 0,
+                "--pause-ms, --warm-up and --size must be at least 0, and --interval-ms at least 1");
         List<RoutingMode> chosen =
                 ways.stream().map(way -> constant(RoutingMode.class, way)).toList();
         LeaderChangeKind how = constant(LeaderChangeKind.class, kind);
@@ -121,7 +128,7 @@ public final class RoutingCommand implements Callable<Integer> {
                 return constant;
             }
         }
-        throw new ParameterException(spec.commandLine(), "not one of those allowed: " + text);
+        throw new ParameterException(spec.commandLine(), "unknown value '" + text + "'; see --help");
     }
 
     private void require(boolean good, String otherwise) {

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
-/** What leader changes cost the clients of one way. Knows no clock; immutable. */
+/** The cost of leader changes in one routing mode. Immutable. */
 final class RoutingComparison {
     private final RoutingMode way;
     private final int changes;
@@ -17,11 +17,11 @@ final class RoutingComparison {
     private final double[] latencyMs;
 
     /**
-     * Reckons.
+     * Computes the statistics.
      *
-     * @param changes while the load ran, of its partitions
-     * @param aroundMs records due so long before and after a change was applied count as held up by it
-     * @param refusedBatches that a broker refused or did not answer, and that were sent again
+     * @param changes the leader changes during the workload
+     * @param aroundMs the window before and after a change in which delays are attributed to it
+     * @param refusedBatches the number of batches retried after an error or a missing response
      */
     RoutingComparison(
             RoutingMode way,
@@ -42,7 +42,7 @@ final class RoutingComparison {
                 .map(longest -> Math.max(0, longest - median))
                 .sorted()
                 .toArray();
-        // The client may hear of a change before the first broker has written its line: that is no time.
+        // The client may see a change before the first broker logs it; count that as zero.
         this.staleMs = changes.stream()
                 .flatMapToLong(change -> age(change, arrivals.sawMs(change)))
                 .mapToDouble(age -> Math.max(0, age))
@@ -54,7 +54,7 @@ final class RoutingComparison {
         return sawMs.isPresent() ? LongStream.of(sawMs.getAsLong() - change.appliedMs()) : LongStream.empty();
     }
 
-    /** The value at a percentile of ascending values (nearest rank); NaN of none. */
+    /** Returns the nearest-rank percentile of sorted values, or NaN if there are none. */
     static double percentile(double[] ascending, double percent) {
         if (ascending.length == 0) {
             return Double.NaN;
@@ -64,8 +64,8 @@ final class RoutingComparison {
     }
 
     /**
-     * Adds the figures: {@code stale} is the time from the first broker's having applied a change until the client's table showed it,
-     * {@code extra}, for each change, how much longer than the median its partition's slowest record took.
+     * Adds the measurements. {@code stale} is the time from the first broker applying a change until the client's
+     * routing table shows it. {@code extra} is, per change, the partition's maximum latency minus the median.
      */
     ResultLine put(ResultLine line) {
         line.put("way", way.text())
@@ -91,18 +91,17 @@ final class RoutingComparison {
         line.put(name + "MaxMs", percentile(ascending, 100));
     }
 
-    /** Whether no record failed, and the watch, which promises it, has told of all changes. */
+    /** Returns whether no record failed and, in watch mode, the client saw every change. */
     boolean good() {
         return failedRecords == 0 && changes > 0 && (way != RoutingMode.WATCH || staleMs.length == changes);
     }
 
-    /** The first lines of a table in Markdown. */
+    /** Returns the header of the Markdown table. */
     static String tableHead() {
-        return "| way | leader changes | refused batches a change | failed records | table behind, ms: p50, p99 |"
-                + " slowest record of a change, ms more than the median: p50, p99 |\n|---|---|---|---|---|---|";
+        return "| mode | leader changes | retried batches per change | failed records | stale routing, ms:"
+                + " p50, p99 | added latency per change, ms: p50, p99 |\n|---|---|---|---|---|---|";
     }
 
-    /** A line of it. */
     String tableRow() {
         return String.format(
                 Locale.ROOT,

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records at a fixed rate to the partitions of a topic in turn, and how long each took from when it was due until it was
- * acknowledged. One thread sends; the producer's thread completes.
+ * Sends records round-robin to a topic's partitions at a fixed rate, and records each latency from the scheduled time
+ * to the acknowledgment. One thread sends; the producer's thread completes the sends.
  */
 final class SteadyLoad implements Runnable, Latencies {
     private static final long NANOS_PER_MS = 1_000_000;
@@ -21,10 +21,9 @@ final class SteadyLoad implements Runnable, Latencies {
     private final long startMs;
     private final AtomicInteger failed = new AtomicInteger();
     private volatile boolean stopped;
-    private long[] latencyNs = new long[1 << 16]; // of each record, by its number; 0 until it is acknowledged
+    private long[] latencyNs = new long[1 << 16]; // Indexed by record number; 0 until acknowledged.
     private int sent;
 
-    /** Begins when it is run. */
     SteadyLoad(Producer<byte[], byte[]> producer, String topic, int partitions, int recordsPerSecond, int size) {
         this.producer = producer;
         this.topic = topic;
@@ -61,7 +60,6 @@ final class SteadyLoad implements Runnable, Latencies {
         latencyNs[index] = tookNs;
     }
 
-    /** Sends no more. */
     void stop() {
         stopped = true;
     }

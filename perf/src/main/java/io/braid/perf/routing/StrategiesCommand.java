@@ -20,15 +20,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf routing strategies}. Exit code 1 when a record failed. */
+/** {@code braid perf routing strategies}. Exits with 1 if a record fails. */
 @Command(
         name = "strategies",
         mixinStandardHelpOptions = true,
         description = {
-            "Measures the ways in which requests find their broker: direct, with errors that tell of new leaders; direct, with"
-                    + " brokers that tell of them; and through a gateway.",
-            "It starts three brokers and a controller of its own. A JSON line for each goes to standard output, a table to"
-                    + " standard error."
+            "Compare three routing strategies: direct with metadata refresh on errors, direct with the"
+                    + " metadata watch, and through a gateway.",
+            "Starts three brokers and a controller. Prints one JSON line per strategy to standard output"
+                    + " and a table to standard error."
         })
 final class StrategiesCommand implements Callable<Integer> {
     @Option(
@@ -36,35 +36,38 @@ final class StrategiesCommand implements Callable<Integer> {
             paramLabel = "direct|watch|gateway,...",
             split = ",",
             defaultValue = "direct,watch,gateway",
-            description = "Which, in this order (default: ${DEFAULT-VALUE}).")
+            description = "Strategies to run, in order (default: ${DEFAULT-VALUE}).")
     private List<String> only = new ArrayList<>();
 
     @Option(
             names = "--seconds",
             defaultValue = "4",
-            description = "Of each quiet measurement (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each measurement on the healthy cluster (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--turns",
             defaultValue = "5",
             description =
-                    "How often each is measured quietly, in turn, after once that does not count (default: ${DEFAULT-VALUE}).")
+                    "Measurements per strategy on the healthy cluster, after one warm-up (default: ${DEFAULT-VALUE}).")
     private int turns;
 
-    @Option(names = "--partitions", defaultValue = "12", description = "Of the topic (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--partitions",
+            defaultValue = "12",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
             names = "--rate",
             defaultValue = "500",
-            description = "Records a second that are sent one by one (default: ${DEFAULT-VALUE}).")
+            description = "Records per second in the latency measurements (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--size", defaultValue = "1024", description = "Bytes of a value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
-    @Option(names = "--heap", defaultValue = "512m", description = "Of each node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--heap", defaultValue = "512m", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
     @Spec
@@ -74,7 +77,7 @@ final class StrategiesCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
         if (seconds < 1 || turns < 1 || partitions < 1 || rate < 1 || size < 1) {
             throw new ParameterException(
-                    spec.commandLine(), "--seconds, --turns, --partitions, --rate and --size are at least 1");
+                    spec.commandLine(), "--seconds, --turns, --partitions, --rate and --size must be at least 1");
         }
         List<Strategy> chosen = only.stream().map(this::strategy).toList();
         PrintWriter err = spec.commandLine().getErr();
@@ -86,12 +89,12 @@ final class StrategiesCommand implements Callable<Integer> {
             cluster.start();
             cluster.prefer(TroubleRun.VICTIM - 1);
             cluster.electAll();
-            err.println("strategies: while nothing happens");
+            err.println("strategies: healthy cluster");
             err.flush();
             Load load = new Load(partitions, rate, size);
             Map<Strategy, Quiet> quiet = new QuietTurns(cluster, load, seconds, turns).measure(chosen);
             for (Strategy strategy : chosen) {
-                err.println("strategies: " + strategy.text() + ", while nodes fail");
+                err.println("strategies: " + strategy.text() + ", with node failures");
                 err.flush();
                 StrategyFigures figures = new StrategyFigures(
                         strategy, quiet.get(strategy), new TroubleRun(cluster, strategy, load).run());
@@ -119,6 +122,7 @@ final class StrategiesCommand implements Callable<Integer> {
                 return strategy;
             }
         }
-        throw new ParameterException(spec.commandLine(), "no strategy '" + text + "'");
+        throw new ParameterException(
+                spec.commandLine(), "unknown strategy '" + text + "'; use direct, watch or gateway");
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The producer of one strategy, and the loads that are measured with it. Blocks; used by one thread. */
+/** A producer for one routing mode, and the workloads measured with it. Used by one thread; blocks. */
 final class StrategyClient implements AutoCloseable {
     private static final int BATCH_BYTES = 128 << 10;
     private static final int REQUEST_BYTES = 1 << 20;
@@ -27,24 +27,24 @@ final class StrategyClient implements AutoCloseable {
     }
 
     /**
-     * What is written.
+     * The parameters of a workload.
      *
-     * @param rate records a second, where they are sent one by one
-     * @param size bytes of a value
+     * @param rate the records per second of the fixed-rate workload
+     * @param size the value size in bytes
      */
     record Load(int partitions, int rate, int size) {}
 
-    /** What may happen to the cluster while records are sent. */
+    /** An action on the cluster while records are being sent. */
     interface Happening {
         void make() throws IOException, InterruptedException, ExecutionException, TimeoutException;
     }
 
-    /** Sends records one by one, as they are due. */
+    /** Creates a client for sending single records at a fixed rate. */
     static StrategyClient steady(RoutingCluster cluster, Strategy strategy, Load load) {
         return new StrategyClient(cluster, load, builder(cluster, strategy).build());
     }
 
-    /** Sends large batches, as many as the cluster takes. */
+    /** Creates a client for sending large batches at full speed. */
     static StrategyClient bulk(RoutingCluster cluster, Strategy strategy, Load load) {
         return new StrategyClient(
                 cluster,
@@ -61,7 +61,7 @@ final class StrategyClient implements AutoCloseable {
                 .client(strategy::configure);
     }
 
-    /** Records at an even rate while something happens. */
+    /** Sends records at a fixed rate while the action runs. */
     SteadyLoad during(Happening happening)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         SteadyLoad sending = new SteadyLoad(producer, cluster.topic(), load.partitions(), load.rate(), load.size());
@@ -77,7 +77,7 @@ final class StrategyClient implements AutoCloseable {
         return sending;
     }
 
-    /** 10^6 bytes a second, from the first record until the last is acknowledged. */
+    /** Returns the throughput in 10^6 bytes per second, from the first send to the last acknowledgment. */
     double mbPerS(int seconds) {
         byte[] value = new byte[load.size()];
         long startNs = System.nanoTime();

@@ -6,26 +6,26 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What one strategy costs. Immutable.
+ * The results of one strategy. Immutable.
  *
- * @param trouble what became of records while something happened to the cluster
+ * @param trouble the outcome of each failure scenario
  */
 record StrategyFigures(Strategy strategy, Quiet quiet, Map<Event, Outcome> trouble) {
     /**
-     * While nothing happens.
+     * The results on a healthy cluster.
      *
-     * @param p50Ms of records that are sent one by one
-     * @param cpuMicros of all brokers, for one of these
-     * @param mbPerS of 128 KB batches
+     * @param p50Ms the median latency of single records
+     * @param cpuMicros the total broker CPU time per single record
+     * @param mbPerS the throughput with 128 KB batches
      */
     record Quiet(double p50Ms, double p99Ms, double cpuMicros, double mbPerS) {}
 
-    /** What happens to the cluster. */
+    /** A failure scenario. */
     enum Event {
         KILLED("leader killed"),
         RESTARTED("node restarted"),
-        ALONE("quorum away"),
-        OLD_MAP("old map");
+        ALONE("quorum down"),
+        OLD_MAP("stale metadata");
 
         private final String title;
 
@@ -34,7 +34,7 @@ record StrategyFigures(Strategy strategy, Quiet quiet, Map<Event, Outcome> troub
         }
     }
 
-    /** @param longestMs of all records from when each was due until it was acknowledged */
+    /** The number of failed records and the maximum latency from the scheduled time to the acknowledgment. */
     record Outcome(int failed, double longestMs) {}
 
     StrategyFigures {
@@ -58,19 +58,18 @@ record StrategyFigures(Strategy strategy, Quiet quiet, Map<Event, Outcome> troub
         return line;
     }
 
-    /** The first lines of a table in Markdown. */
+    /** Returns the header of the Markdown table. */
     static String tableHead() {
         StringBuilder head = new StringBuilder(
-                "| strategy | latency, ms: p50, p99 | broker CPU a request, µs | MB/s, 128 KB batches |");
+                "| strategy | latency, ms: p50, p99 | broker CPU per request, µs | MB/s, 128 KB batches |");
         StringBuilder rule = new StringBuilder("|---|---|---|---|");
         for (Event event : Event.values()) {
-            head.append(' ').append(event.title).append(": failed, longest ms |");
+            head.append(' ').append(event.title).append(": failed, max ms |");
             rule.append("---|");
         }
         return head + "\n" + rule;
     }
 
-    /** A line of it. */
     String tableRow() {
         StringBuilder row = new StringBuilder(String.format(
                 Locale.ROOT,

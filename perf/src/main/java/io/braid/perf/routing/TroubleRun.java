@@ -10,9 +10,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What becomes of one strategy's records while something happens to a cluster that is whole, and is left so. Blocks. */
+/** Runs the failure scenarios for one strategy. The cluster is healthy before and after. Blocks. */
 final class TroubleRun {
-    static final int VICTIM = RoutingCluster.NODES; // the gateway is another one
+    static final int VICTIM = RoutingCluster.NODES; // Not the gateway node.
 
     private static final long OUTAGE_MS = 5_000;
 
@@ -27,7 +27,7 @@ final class TroubleRun {
     }
 
     Map<Event, Outcome> run() throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        cluster.prefer(VICTIM - 1); // so that all records take the same way, and the fate of one node is that of all
+        cluster.prefer(VICTIM - 1); // One node leads all partitions, so its failure affects every record.
         cluster.electAll();
         Map<Event, Outcome> trouble = new EnumMap<>(Event.class);
         try (StrategyClient client = StrategyClient.steady(cluster, strategy, load)) {
@@ -44,7 +44,7 @@ final class TroubleRun {
             })));
             trouble.put(Event.ALONE, outcome(client.during(() -> cluster.leaveAlone(OUTAGE_MS))));
             cluster.prefer(VICTIM - 2);
-            cluster.electAll(); // while the producer is idle: what it knows of leaders is as old as can be
+            cluster.electAll(); // The producer is idle, so its metadata becomes stale.
             trouble.put(Event.OLD_MAP, outcome(client.during(() -> TimeUnit.SECONDS.sleep(1))));
         }
         return trouble;

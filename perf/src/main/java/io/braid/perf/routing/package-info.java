@@ -1,5 +1,6 @@
 /**
- * {@code braid perf routing}: three ways in which a client learns who leads, compared while leaders change. Read {@link
- * io.braid.perf.routing.RoutingCommand} first; {@link io.braid.perf.routing.RoutingComparison} reckons and knows no clock or socket.
+ * Compares how clients find partition leaders while leaders change and nodes fail. Start with
+ * {@link io.braid.perf.routing.RoutingCommand}. {@link io.braid.perf.routing.RoutingComparison} computes the statistics
+ * and performs no I/O.
  */
 package io.braid.perf.routing;

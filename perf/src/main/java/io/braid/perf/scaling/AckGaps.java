@@ -3,8 +3,8 @@ package io.braid.perf.scaling;
 import java.util.Arrays;
 
 /**
- * For each of some partitions the longest time without an acknowledgement that ended after a certain moment, or has not ended. Times are
- * those of {@link System#nanoTime}. Thread-safe.
+ * Tracks, per partition, the longest gap between acknowledgments that ends after a given time or is still open. Times
+ * are in {@link System#nanoTime} time. Thread-safe.
  */
 final class AckGaps {
     private static final long NEVER = Long.MIN_VALUE;
@@ -20,7 +20,7 @@ final class AckGaps {
         Arrays.fill(last, NEVER);
     }
 
-    /** Gaps that end after this moment count, also where they began before. */
+    /** Counts the gaps that end after this time, even if they started earlier. */
     synchronized void countFrom(long ns) {
         countFromNs = ns;
     }
@@ -35,7 +35,7 @@ final class AckGaps {
         return acknowledged;
     }
 
-    /** At the end of sending: a partition that is silent still has a gap that lasts until now. In ms, one a partition. */
+    /** Returns the longest gap of each partition in milliseconds. Open gaps are closed at {@code endNs}. */
     synchronized double[] longestMs(long endNs) {
         double[] ms = new double[last.length];
         for (int partition = 0; partition < last.length; partition++) {

@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What a directory takes of a disk: both brokers make files longer than what is in them. Stateless; blocks. */
+/**
+ * Measures the disk usage of a directory. Both brokers create files that are longer than their contents. Stateless;
+ * blocks.
+ */
 final class DiskUse {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private DiskUse() {}
 
-    /** Adds {@code diskBytes} (blocks), {@code apparentBytes} (lengths) and {@code files}. */
+    /** Adds {@code diskBytes} (allocated blocks), {@code apparentBytes} (file sizes) and {@code files}. */
     static void putInto(ResultLine line, Path directory) throws IOException, InterruptedException {
         line.put("diskBytes", du(directory))
                 .put("apparentBytes", du(directory, "--apparent-size"))
@@ -31,7 +34,7 @@ final class DiskUse {
         Commands.Outcome outcome = Commands.run(LIMIT, command, Map.of());
         String first = outcome.output().split("\\s", 2)[0];
         if (first.isEmpty() || !first.chars().allMatch(Character::isDigit)) {
-            throw new IOException("du said: " + outcome.output());
+            throw new IOException("unexpected du output: " + outcome.output());
         }
         return Long.parseLong(first);
     }

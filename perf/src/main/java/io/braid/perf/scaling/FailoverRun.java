@@ -28,9 +28,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * Kills one or two of three nodes under an even load on some partitions, beside many that only exist, and measures how long each loaded
- * partition went without an acknowledgement; if the nodes are started again, also how long they and the partitions took to serve.
- * Owned by one thread.
+ * Kills one or two of three nodes while some partitions are under a steady load and many others are idle. Measures the
+ * write pause of each loaded partition and, if the nodes are restarted, their recovery time. Owned by one thread.
  */
 final class FailoverRun {
     private static final int REPLICAS = 3;
@@ -41,14 +40,14 @@ final class FailoverRun {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * What is done.
+     * The parameters of a run.
      *
-     * @param loaded partitions that are written to
-     * @param rate records a second, to all of them together
-     * @param beforeSeconds of load until the kill
-     * @param afterSeconds of load after it
-     * @param kills how many nodes, at the same time
-     * @param downSeconds after which they are started again; 0 for never
+     * @param loaded the number of partitions under load
+     * @param rate the total records per second
+     * @param beforeSeconds the load duration before the kill
+     * @param afterSeconds the load duration after the kill
+     * @param kills the number of nodes killed together
+     * @param downSeconds the delay before the restart, or 0 for no restart
      */
     record Plan(int loaded, int rate, int beforeSeconds, int afterSeconds, int perTopic, int kills, int downSeconds) {}
 
@@ -57,7 +56,7 @@ final class FailoverRun {
     private final Plan plan;
     private final Consumer<String> progress;
 
-    /** @param nodes three that run, without topics */
+    /** Requires three running nodes without topics. */
     FailoverRun(LocalCluster nodes, ClientKind client, Plan plan, Consumer<String> progress) {
         this.nodes = nodes;
         this.client = client;
@@ -66,16 +65,16 @@ final class FailoverRun {
     }
 
     /**
-     * Makes the topics, loads, kills, and adds what was seen.
+     * Creates the topics, runs the load, kills the nodes and adds the results to the line.
      *
-     * @param partitions that exist beside those that are written to; 0 for none
+     * @param partitions the number of idle partitions, which may be 0
      */
     Void run(int partitions, ResultLine line) throws Exception {
         LoadTopics topic = new LoadTopics("failover", plan.loaded(), plan.loaded(), REPLICAS);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.bootstrap()))) {
             if (partitions > 0) {
                 LoadTopics idle = new LoadTopics("idle", partitions, plan.perTopic(), REPLICAS);
-                TopicMaker.make(admin, idle, made -> progress.accept(made + " partitions made"));
+                TopicMaker.make(admin, idle, made -> progress.accept(made + " partitions created"));
                 Probe.run(nodes.bootstrap(), List.of(idle), 100, PATIENCE, new Random(1));
             }
             topic.create(admin);
@@ -99,7 +98,7 @@ final class FailoverRun {
         return null;
     }
 
-    /** The first, and those behind it in the circle of nodes. */
+    /** Returns {@code count} consecutive node ids starting at {@code first}, wrapping around. */
     static List<Integer> victims(int first, int nodes, int count) {
         return IntStream.range(0, count)
                 .map(i -> (first - 1 + i) % nodes + 1)
@@ -127,14 +126,17 @@ final class FailoverRun {
                 .leaderId();
     }
 
-    /** Who leads most, and does not lead the quorum too: that is another experiment. */
+    /**
+     * Returns the node that leads the most partitions, excluding the active controller, whose failure is a different
+     * experiment.
+     */
     static int victim(Map<Integer, Integer> leaders, int controller) {
         Map<Integer, Integer> led = new HashMap<>();
         leaders.values().forEach(id -> led.merge(id, 1, Integer::sum));
         return led.entrySet().stream()
                 .filter(one -> one.getKey() != controller)
                 .max(Map.Entry.<Integer, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
-                .orElseThrow(() -> new IllegalStateException("the leading controller leads all partitions"))
+                .orElseThrow(() -> new IllegalStateException("the active controller leads all partitions"))
                 .getKey();
     }
 
@@ -167,7 +169,7 @@ final class FailoverRun {
                     outage.end(PATIENCE);
                     writes.begin();
                     back = true;
-                    progress.accept("started them again");
+                    progress.accept("restarted the killed nodes");
                 }
                 int partition = (int) (sent % plan.loaded());
                 long due = dueNs;

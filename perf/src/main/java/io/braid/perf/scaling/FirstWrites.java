@@ -3,7 +3,8 @@ package io.braid.perf.scaling;
 import java.util.Arrays;
 
 /**
- * For each of some partitions the first acknowledgement after a certain moment. Times are those of {@link System#nanoTime}. Thread-safe.
+ * Tracks, per partition, the first acknowledgment after {@link #begin}. Times are in {@link System#nanoTime} time.
+ * Thread-safe.
  */
 final class FirstWrites {
     private final long[] first;
@@ -15,7 +16,7 @@ final class FirstWrites {
         written = new boolean[partitions];
     }
 
-    /** Acknowledgements count from now on. */
+    /** Starts counting acknowledgments. */
     synchronized void begin() {
         counts = true;
     }
@@ -27,7 +28,10 @@ final class FirstWrites {
         }
     }
 
-    /** From a moment until every partition had its first write, in ms, or NaN if one had none; negative if all had it before. */
+    /**
+     * Returns the milliseconds from {@code sinceNs} until every partition had a write. The result is negative if that
+     * happened earlier, and NaN if a partition had none.
+     */
     synchronized double allAfterMs(long sinceNs) {
         for (boolean one : written) {
             if (!one) {

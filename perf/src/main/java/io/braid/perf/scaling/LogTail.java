@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The end of a node's output. Stateless; blocks. */
+/** Reads the end of a node's log. Stateless; blocks. */
 final class LogTail {
     private static final int BYTES = 256 << 10;
 
     private LogTail() {}
 
-    /** The last whole lines within 256 KiB; none when there is no file. */
+    /** Returns the complete lines in the last 256 KiB, or none if the file does not exist. */
     static List<String> of(Path log) throws IOException {
         if (!Files.exists(log)) {
             return List.of();

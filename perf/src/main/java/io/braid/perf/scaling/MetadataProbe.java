@@ -12,14 +12,17 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
-/** What it takes to describe everything there is, and how long the log of the metadata is. Stateless; blocks. */
+/** Measures a full Metadata request and the length of the metadata log. Stateless; blocks. */
 final class MetadataProbe {
     private static final short VERSION = 12;
     private static final int TIMES = 3;
 
     private MetadataProbe() {}
 
-    /** Asks for the Metadata of all topics and adds {@code metadataBytes}, {@code metadataMs} (median) and {@code partitionsDescribed}. */
+    /**
+     * Requests the metadata of all topics and adds {@code metadataBytes}, {@code metadataMs} (median) and
+     * {@code partitionsDescribed}.
+     */
     static void describe(InetSocketAddress broker, ResultLine line) throws IOException {
         long[] tookNs = new long[TIMES];
         long bytes = 0;
@@ -48,9 +51,10 @@ final class MetadataProbe {
     }
 
     /**
-     * Where the log of the metadata ends: entries of Raft for Braid, records for Apache Kafka, which adds two a second that say nothing.
+     * Returns the end offset of the metadata log: Raft entries for Braid, and records for Apache Kafka, which appends
+     * two no-op records per second.
      *
-     * @return -1 when nobody answers that
+     * @return the offset, or -1 if the request fails
      */
     static long logEnd(Admin admin) throws InterruptedException {
         try {

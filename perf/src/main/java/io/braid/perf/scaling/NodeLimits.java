@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Watches how near a process comes to its limits of descriptors and maps, from a thread of its own; any thread asks. */
+/** Tracks a process's file descriptors and memory maps against their limits, on a dedicated thread. Thread-safe. */
 final class NodeLimits implements AutoCloseable {
     private static final long INTERVAL_MS = TimeUnit.SECONDS.toMillis(1);
     private static final Path MAP_LIMIT = Path.of("/proc/sys/vm/max_map_count");
 
     /**
-     * What was seen.
+     * The peak usage and the limits. All values are 0 before the first sample.
      *
-     * @param mostFds descriptors, the most at any look; 0 when it was never looked at, and so are the others
-     * @param fdLimit that the process has, -1 for none
+     * @param mostFds the peak number of file descriptors
+     * @param fdLimit the file descriptor limit, or -1 if unlimited
      */
     record Seen(long mostFds, long fdLimit, long mostMaps, long mapLimit) {}
 
@@ -25,7 +25,11 @@ final class NodeLimits implements AutoCloseable {
     private final Thread thread;
     private Seen seen = new Seen(0, 0, 0, 0);
 
-    /** @param pid of the process now, -1 when it does not run; asked by any thread */
+    /**
+     * Starts sampling.
+     *
+     * @param pid supplies the current pid, or -1 if the process is not running; must be thread-safe
+     */
     NodeLimits(LongSupplier pid) {
         this.pid = pid;
         thread = new Thread(this::watch, "node-limits");
@@ -48,7 +52,7 @@ final class NodeLimits implements AutoCloseable {
         }
     }
 
-    /** Looks once more, now. */
+    /** Takes a sample now. */
     void look() {
         long now = pid.getAsLong();
         if (now < 0) {
@@ -65,14 +69,14 @@ final class NodeLimits implements AutoCloseable {
                 seen = new Seen(Math.max(seen.mostFds(), fds), fdLimit, Math.max(seen.mostMaps(), mapped), mapLimit);
             }
         } catch (IOException | java.io.UncheckedIOException e) {
-            // it ended meanwhile: what was seen before stays
+            // The process has exited; keep the previous values.
         }
     }
 
     /**
-     * The soft limit of open files in the text of /proc/PID/limits, which is also the hard one of a JVM: it raises it.
+     * Parses the soft open file limit from /proc/PID/limits. A JVM raises it to the hard limit.
      *
-     * @return -1 for none
+     * @return the limit, or -1 if unlimited
      */
     static long openFiles(String limits) {
         return limits.lines()

@@ -12,7 +12,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Nodes that are killed together and, after a while, started again together. Owned by one thread; others wait for the nodes. */
+/**
+ * Kills nodes together and later restarts them together. Owned by one thread; background threads wait for readiness.
+ */
 final class Outage implements AutoCloseable {
     private final LocalCluster nodes;
     private final List<Integer> victims;
@@ -25,9 +27,9 @@ final class Outage implements AutoCloseable {
     private long launchedNs;
 
     /**
-     * What came of a start.
+     * The outcome of a restart.
      *
-     * @param cpuMs that the process had used by then
+     * @param cpuMs the CPU time that the process used until it was ready
      */
     private record Served(boolean serves, long atNs, long cpuMs) {}
 
@@ -42,7 +44,7 @@ final class Outage implements AutoCloseable {
         }
     }
 
-    /** Starts the nodes, and does not wait for them. */
+    /** Restarts the nodes without waiting for them. */
     void end(Duration patience) throws IOException {
         launchedNs = System.nanoTime();
         for (int node : victims) {
@@ -56,7 +58,7 @@ final class Outage implements AutoCloseable {
         return new Served(serves, System.nanoTime(), NodeProcessFigures.cpuMs(nodes.pid(node)));
     }
 
-    /** Adds how long the nodes took from their start until the last one served, and how long all partitions then took to be written to. */
+    /** Adds the time until the last node was ready, and the further time until every partition accepted a write. */
     void report(FirstWrites writes, ResultLine line) throws InterruptedException {
         long lastNs = launchedNs;
         long cpuMs = 0;
@@ -64,7 +66,7 @@ final class Outage implements AutoCloseable {
             try {
                 Served one = each.get();
                 if (!one.serves()) {
-                    line.put("stopped", "a node that was started again did not serve");
+                    line.put("stopped", "a restarted node did not become ready");
                     return;
                 }
                 lastNs = Math.max(lastNs, one.atNs());

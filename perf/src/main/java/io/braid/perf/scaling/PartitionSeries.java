@@ -23,8 +23,9 @@ import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * One node that gets more and more partitions: at each number they are created, each gets a record, everything is described and
- * measured, and the node is restarted, once cleanly and once after kill -9 with writes that nobody has synced. Owned by one thread.
+ * Grows one node through a series of partition counts. At each count, it creates the partitions, writes a record to
+ * each, describes them and measures the node. It then restarts the node twice: cleanly, and after kill -9 with
+ * unflushed writes. Owned by one thread.
  */
 final class PartitionSeries {
     private static final int NODE = 1;
@@ -42,7 +43,7 @@ final class PartitionSeries {
     private final List<Filled> filled = new ArrayList<>();
     private long heapEmptyBytes;
 
-    /** Topics of one number of partitions and how many rounds were written to them. */
+    /** The topics added for one partition count, and the number of records in each partition. */
     private static final class Filled {
         private final FillPlan plan;
         private int rounds = 1;
@@ -56,7 +57,7 @@ final class PartitionSeries {
         }
     }
 
-    /** @param node of one node that runs, without topics */
+    /** Requires a running single-node cluster without topics. */
     PartitionSeries(LocalCluster node, SeriesPlan plan, Consumer<String> progress) {
         this.node = node;
         this.plan = plan;
@@ -64,10 +65,10 @@ final class PartitionSeries {
     }
 
     /**
-     * Does one number after the other until a step fails.
+     * Runs the partition counts in order until a step fails.
      *
-     * @param line makes the line of a number of partitions
-     * @param out takes the lines; the last one says why it stopped, if it did
+     * @param line creates the result line for a partition count
+     * @param out receives the result lines; if a step fails, the last line gives the reason
      */
     void run(IntFunction<ResultLine> line, Consumer<ResultLine> out) throws IOException, InterruptedException {
         heapEmptyBytes = NodeProcessFigures.heapAfterGc(node.pid(NODE));
@@ -96,9 +97,9 @@ final class PartitionSeries {
     }
 
     private Stop stop(StepFailed e, NodeLimits limits) throws IOException, InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(500); // what ends is given the time to say why
+        TimeUnit.MILLISECONDS.sleep(500); // Give a failing node time to log the cause.
         limits.look();
-        // Where the data lay is of no use to a reader of the report.
+        // The data path is irrelevant to readers of the report.
         String data = node.data(NODE).toString();
         List<String> said = LogTail.of(node.log(NODE)).stream()
                 .map(line -> line.replace(data, "DATA"))
@@ -126,17 +127,17 @@ final class PartitionSeries {
         step(time, "creating partitions", () -> create(topics, before, made, line));
         filled.add(new Filled(fill));
         step(time, "writing a record to every partition", () -> fill(fill, line));
-        step(time, "describing everything", () -> {
+        step(time, "describing all topics", () -> {
             MetadataProbe.describe(node.address(NODE), line);
             return null;
         });
         step(time, "measuring", () -> measure(count, line));
         if (plan.restarts()) {
-            step(time, "the restart after a clean stop", () -> restart("clean", line, stopping(line)));
+            step(time, "restarting after a clean stop", () -> restart("clean", line, stopping(line)));
             step(time, "writing again", this::writeAgain);
             step(
                     time,
-                    "the restart after kill -9",
+                    "restarting after kill -9",
                     () -> restart("killed", line, () -> {
                         node.kill(NODE);
                         return null;
@@ -170,7 +171,7 @@ final class PartitionSeries {
         return null;
     }
 
-    /** A broker may know of a partition and not yet take its records; what it took already it answers as a duplicate. */
+    /** Writes one record to every partition, and reports the successful attempt. */
     private Void fill(FillPlan fill, ResultLine line) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             long startedNs = System.nanoTime();
@@ -219,7 +220,11 @@ final class PartitionSeries {
         };
     }
 
-    /** @param name first part of the names of the figures */
+    /**
+     * Stops and restarts the node.
+     *
+     * @param name the prefix of the field names
+     */
     private Void restart(String name, ResultLine line, Callable<Void> end) throws Exception {
         end.call();
         long startedNs = System.nanoTime();
@@ -234,7 +239,7 @@ final class PartitionSeries {
         prober.start();
         if (!node.awaitReady(NODE, limit())) {
             probe.cancel(true);
-            throw new IOException("the node did not come to serve");
+            throw new IOException("the node did not become ready");
         }
         line.put(name + "ReadyLineMs", msSince(startedNs));
         try {

@@ -19,17 +19,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf partitions}: what more and more partitions cost a node, and three nodes when one of them dies. */
+/**
+ * {@code braid perf partitions}: measures how a node scales with the partition count, and failover in a three-node
+ * cluster.
+ */
 @Command(
         name = "partitions",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Starts a node of Braid or of Apache Kafka and gives it more and more partitions: creates them, writes"
-                        + " a record to each, describes them all, measures time, memory, descriptors, maps and disk, and"
-                        + " restarts the node, cleanly and after kill -9. With --nodes 3 it kills one of them under load"
-                        + " instead. Prints a JSON line for each number; when a broker goes no further, the line says"
-                        + " why.")
+        description = "Measure how a Braid or Apache Kafka node scales with the partition count. For each count,"
+                + " creates the partitions, writes a record to each, describes them, measures memory, file"
+                + " descriptors, maps and disk usage, and restarts the node cleanly and after kill -9. With"
+                + " --nodes 3, measures failover under load instead. Prints one JSON line per count, with the"
+                + " reason if the broker fails.")
 public final class PartitionsCommand implements Callable<Integer> {
     private static final int NODES_OF_FAILOVER = 3;
 
@@ -41,93 +43,93 @@ public final class PartitionsCommand implements Callable<Integer> {
             paramLabel = "N,...",
             split = ",",
             defaultValue = "1000,10000,100000,1000000",
-            description = "Numbers of partitions, rising (default: ${DEFAULT-VALUE}).")
+            description = "Partition counts, ascending (default: ${DEFAULT-VALUE}).")
     private List<Integer> counts;
 
     @Option(
             names = "--per-topic",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Partitions of a topic (default: ${DEFAULT-VALUE}). Apache Kafka refuses 10,000.")
+            description = "Partitions per topic; Apache Kafka rejects 10,000 (default: ${DEFAULT-VALUE}).")
     private int perTopic;
 
     @Option(
             names = "--record-bytes",
             paramLabel = "N",
             defaultValue = "1024",
-            description = "Of the value that every partition gets (default: ${DEFAULT-VALUE}).")
+            description = "Value size (default: ${DEFAULT-VALUE}).")
     private int recordBytes;
 
     @Option(
             names = "--limit",
             paramLabel = "SECONDS",
             defaultValue = "600",
-            description = "A step that takes longer ends the series (default: ${DEFAULT-VALUE}).")
+            description = "Timeout per step; exceeding it ends the series (default: ${DEFAULT-VALUE}).")
     private int limitSeconds;
 
-    @Option(names = "--no-restarts", description = "Does not restart the node.")
+    @Option(names = "--no-restarts", description = "Skip the restarts.")
     private boolean noRestarts;
 
     @Option(
             names = "--nodes",
             defaultValue = "1",
-            description = "1, or 3: fail over, partitions replicated on all three (default: ${DEFAULT-VALUE}).")
+            description = "1, or 3 to measure failover with three replicas (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--loaded",
             paramLabel = "N",
             defaultValue = "48",
-            description = "Fail over: partitions that are written to, beside the others (default: ${DEFAULT-VALUE}).")
+            description = "Failover: additional partitions under load (default: ${DEFAULT-VALUE}).")
     private int loaded;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "2400",
-            description = "Fail over: records a second, to all of them together (default: ${DEFAULT-VALUE}).")
+            description = "Failover: total records per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--before",
             paramLabel = "SECONDS",
             defaultValue = "15",
-            description = "Fail over: load until the kill (default: ${DEFAULT-VALUE}).")
+            description = "Failover: load duration before the kill (default: ${DEFAULT-VALUE}).")
     private int beforeSeconds;
 
     @Option(
             names = "--after",
             paramLabel = "SECONDS",
             defaultValue = "25",
-            description = "Fail over: load after it (default: ${DEFAULT-VALUE}).")
+            description = "Failover: load duration after the kill (default: ${DEFAULT-VALUE}).")
     private int afterSeconds;
 
     @Option(
             names = "--kill",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Fail over: how many of the three nodes are killed together (default: ${DEFAULT-VALUE}).")
+            description = "Failover: nodes to kill together (default: ${DEFAULT-VALUE}).")
     private int kills;
 
     @Option(
             names = "--down",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "Fail over: start them again after so long, and measure how long they take to serve, and then"
-                    + " every partition to be written to; 0 for never (default: ${DEFAULT-VALUE}).")
+            description = "Failover: restart the nodes after this time and measure their recovery; 0 disables the"
+                    + " restart (default: ${DEFAULT-VALUE}).")
     private int downSeconds;
 
     @Option(
             names = "--client",
             paramLabel = "kafka|braid",
             defaultValue = "kafka",
-            description = "Fail over: the library that writes (default: ${DEFAULT-VALUE}).")
+            description = "Failover: client library (default: ${DEFAULT-VALUE}).")
     private String client;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "For the nodes' data and output; must be empty and is kept. Default: a temporary directory.")
+            description = "Empty directory for data and logs, kept after the run (default: a temporary directory).")
     private Optional<Path> data = Optional.empty();
 
     @Spec
@@ -136,12 +138,14 @@ public final class PartitionsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         nodeOptions.validate(spec);
-        require(nodes == 1 || nodes == NODES_OF_FAILOVER, "--nodes is 1 or 3");
-        require(perTopic > 0 && limitSeconds > 0 && loaded > 0 && rate > 0, "numbers must be above 0");
-        require(beforeSeconds > 0 && afterSeconds > 0, "--before and --after are at least 1");
-        require(kills == 1 || (kills == 2 && downSeconds > 0), "--kill is 1, or 2 with --down");
-        require(downSeconds >= 0 && downSeconds < afterSeconds, "--down is shorter than --after");
-        require(client.equals("kafka") || client.equals("braid"), "--client is kafka or braid");
+        require(nodes == 1 || nodes == NODES_OF_FAILOVER, "--nodes must be 1 or 3");
+        require(
+                perTopic > 0 && limitSeconds > 0 && loaded > 0 && rate > 0,
+                "--per-topic, --limit, --loaded and --rate must be positive");
+        require(beforeSeconds > 0 && afterSeconds > 0, "--before and --after must be at least 1");
+        require(kills == 1 || (kills == 2 && downSeconds > 0), "--kill must be 1, or 2 with --down");
+        require(downSeconds >= 0 && downSeconds < afterSeconds, "--down must be at least 0 and less than --after");
+        require(client.equals("kafka") || client.equals("braid"), "--client must be kafka or braid");
         Path directory = directory();
         try {
             if (nodes == 1) {

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Writes a record to random partitions and waits until all are acknowledged: only then does a broker serve them. Without idempotence, for
- * the reason that {@link io.braid.perf.measure.PartitionReadiness} gives. Stateless; blocks.
+ * Checks that a broker serves its partitions by writing to a random sample of them. It does not use idempotence; see
+ * {@link io.braid.perf.measure.PartitionReadiness}. Stateless; blocks.
  */
 final class Probe {
     private static final byte[] VALUE = new byte[16];
@@ -24,12 +24,12 @@ final class Probe {
     private Probe() {}
 
     /**
-     * Returns when all are acknowledged.
+     * Sends the probe records and waits for all acknowledgments.
      *
-     * @param topics of each of which as many are taken as it has part in all partitions
-     * @param records how many
-     * @param limit after which it gives up
-     * @throws IOException one failed, or the limit passed
+     * @param topics the topics, sampled in proportion to their partition counts
+     * @param records the number of records
+     * @param limit the timeout
+     * @throws IOException if a record fails or the timeout expires
      */
     static void run(String bootstrap, List<LoadTopics> topics, int records, Duration limit, Random random)
             throws IOException, InterruptedException {
@@ -70,11 +70,11 @@ final class Probe {
                 });
             }
             if (!open.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(open.getCount() + " of " + records + " random partitions did not acknowledge");
+                throw new IOException(open.getCount() + " of " + records + " probe records were not acknowledged");
             }
         }
         if (failed.get() != null) {
-            throw new IOException("a random partition does not take records: " + failed.get(), failed.get());
+            throw new IOException("a probe record failed: " + failed.get(), failed.get());
         }
     }
 }

@@ -3,20 +3,20 @@ package io.braid.perf.scaling;
 import java.util.List;
 
 /**
- * Which numbers of partitions, and what is done with each. Immutable.
+ * The parameters of a partition series. Immutable.
  *
- * @param counts rising
- * @param perTopic partitions of a topic
- * @param recordBytes of a value
- * @param limitSeconds that a step may take
- * @param restarts whether the node is restarted at each number
+ * @param counts the partition counts, ascending
+ * @param perTopic the partitions per topic
+ * @param recordBytes the value size
+ * @param limitSeconds the timeout per step
+ * @param restarts whether to restart the node at each count
  */
 record SeriesPlan(List<Integer> counts, int perTopic, int recordBytes, long limitSeconds, boolean restarts) {
     SeriesPlan {
         counts = List.copyOf(counts);
         for (int i = 0; i < counts.size(); i++) {
             if (counts.get(i) <= (i == 0 ? 0 : counts.get(i - 1))) {
-                throw new IllegalArgumentException("the numbers of partitions must rise: " + counts);
+                throw new IllegalArgumentException("--counts must be positive and ascending: " + counts);
             }
         }
     }

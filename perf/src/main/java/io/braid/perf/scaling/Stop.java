@@ -5,21 +5,21 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Why a broker went no further: a sentence, and what the node said last. Immutable.
+ * The diagnosis of a failed step. Immutable.
  *
- * @param logLines of the node, the last that warn, or the last of all when none does
+ * @param logLines the node's last warnings, or its last lines if there are no warnings
  */
 record Stop(String reason, List<String> logLines) {
     private static final int LINES = 6;
     private static final int LINE_CHARACTERS = 300;
 
     /**
-     * What is known when a step has failed.
+     * The information available after a step has failed.
      *
-     * @param step that failed, in words
-     * @param failure what the step threw, in words
-     * @param log the last part of the node's output
-     * @param exitStatus of the node; -1 while it runs
+     * @param step the description of the step
+     * @param failure the exception message
+     * @param log the end of the node's log
+     * @param exitStatus the node's exit status, or -1 if it is running
      */
     record Evidence(String step, String failure, List<String> log, int exitStatus, NodeLimits.Seen seen) {}
 
@@ -72,7 +72,7 @@ record Stop(String reason, List<String> logLines) {
             return "the disk was full. " + failed;
         }
         if (evidence.failure().contains("PolicyViolation")) {
-            return "the controller refused. " + failed;
+            return "the controller rejected the request. " + failed;
         }
         return failed;
     }
@@ -84,8 +84,8 @@ record Stop(String reason, List<String> logLines) {
 
     private static String ended(Evidence evidence) {
         return evidence.exitStatus() < 0
-                ? "; the process still ran"
-                : "; the process had ended with status " + evidence.exitStatus();
+                ? "; the process was still running"
+                : "; the process exited with status " + evidence.exitStatus();
     }
 
     private static String cut(String line) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Runs a step on a thread of its own and interrupts it when it takes too long. Owned by one thread. */
+/** Runs a step on a separate thread and interrupts it on timeout. Owned by one thread. */
 final class TimeLimit implements AutoCloseable {
     private static final long LOOK_MS = 500;
 
@@ -22,16 +22,16 @@ final class TimeLimit implements AutoCloseable {
     private final BooleanSupplier nodesDied;
 
     /**
-     * A limit.
+     * Creates a limit.
      *
-     * @param nodesDied whether a node ended that nobody had ended: no step goes on then; asked twice a second
+     * @param nodesDied returns whether a node exited unexpectedly, which aborts the step; polled twice per second
      */
     TimeLimit(long seconds, BooleanSupplier nodesDied) {
         this.seconds = seconds;
         this.nodesDied = nodesDied;
     }
 
-    /** A step that failed, in words for people. */
+    /** A step failure with a human-readable message. */
     static final class StepFailed extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -47,7 +47,11 @@ final class TimeLimit implements AutoCloseable {
         }
     }
 
-    /** @throws StepFailed it threw something, or took longer than the limit, or a node died */
+    /**
+     * Runs a step.
+     *
+     * @throws StepFailed if the step throws or times out, or a node exits
+     */
     <T> T within(String step, Callable<T> work) throws StepFailed, InterruptedException {
         Future<T> running = thread.submit(work);
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -59,8 +63,8 @@ final class TimeLimit implements AutoCloseable {
                     boolean died = nodesDied.getAsBoolean();
                     if (died || System.nanoTime() - deadlineNs >= 0) {
                         running.cancel(true);
-                        String limit = "it took longer than the limit of " + seconds + " s (--limit)";
-                        throw new StepFailed(step, died ? "the node ended meanwhile" : limit, e);
+                        String limit = "timed out after " + seconds + " s (--limit)";
+                        throw new StepFailed(step, died ? "a node exited unexpectedly" : limit, e);
                     }
                 }
             }

@@ -1,6 +1,6 @@
 /**
- * Nodes of either broker with more and more partitions: what creating, filling, describing, restarting and failing over take, in time
- * and in memory, and why a broker goes no further. Begin with {@link io.braid.perf.scaling.PartitionsCommand}; everything runs on its
- * thread unless a class says otherwise.
+ * Measures how Braid and Apache Kafka scale with the partition count: the time and memory needed to create, fill and
+ * describe partitions, to restart and to fail over. Start with {@link io.braid.perf.scaling.PartitionsCommand}.
+ * Everything runs on the command's thread unless a class states otherwise.
  */
 package io.braid.perf.scaling;

@@ -25,13 +25,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf transactions ends}: how long transactions take from their begin to their end. */
+/** {@code braid perf transactions ends}: measures transaction latency. */
 @Command(
         name = "ends",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "One producer makes one transaction after the other, and each is timed from its begin until the"
-                + " commit returns.")
+        description = "Run transactions sequentially on one producer and time each from its start until the commit"
+                + " returns.")
 final class EndsCommand implements Callable<Integer> {
     private static final Set<TransactionState> UNENDED =
             Set.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
@@ -39,35 +39,40 @@ final class EndsCommand implements Callable<Integer> {
     @Mixin
     private BrokerOptions options;
 
-    @Option(names = "--records", defaultValue = "10", description = "In a transaction (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--records",
+            defaultValue = "10",
+            description = "Records per transaction (default: ${DEFAULT-VALUE}).")
     private int records;
 
     @Option(
             names = "--partitions",
             defaultValue = "3",
-            description = "They go round these (default: ${DEFAULT-VALUE}).")
+            description = "Partitions, written round-robin (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
-    @Option(names = "--per-topic", defaultValue = "1000", description = "At most (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--per-topic",
+            defaultValue = "1000",
+            description = "Maximum partitions per topic (default: ${DEFAULT-VALUE}).")
     private int perTopic;
 
-    @Option(names = "--replicas", defaultValue = "1", description = "Of each partition (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--replicas", defaultValue = "1", description = "Replication factor (default: ${DEFAULT-VALUE}).")
     private int replicas;
 
-    @Option(names = "--size", defaultValue = "100", description = "Bytes of a value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", defaultValue = "100", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
             names = "--await-end",
-            description =
-                    "Begins the next transaction only when the coordinator says that all partitions have ended the"
-                            + " last one, and times that too (endedP50Ms and the like): commits return before.")
+            description = "After each commit, wait until the coordinator has written all markers, and report that"
+                    + " latency too (endedP50Ms, ...).")
     private boolean awaitEnd;
 
     @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
     private int warmUpSeconds;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Counted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "20", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Spec
@@ -79,7 +84,7 @@ final class EndsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (records < 1 || partitions < 1 || perTopic < 1 || replicas < 1 || seconds < 1 || warmUpSeconds < 0) {
-            throw new ParameterException(spec.commandLine(), "the numbers must be positive");
+            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
         }
         String run = "transactions-" + Long.toString(System.nanoTime(), 36);
         LoadTopics topics = new LoadTopics(run, partitions, Math.min(perTopic, partitions), replicas);
@@ -116,7 +121,7 @@ final class EndsCommand implements Callable<Integer> {
         }
     }
 
-    /** At least one, however long it takes. */
+    /** Runs transactions for the given time, and at least one. */
     private void run(
             KafkaProducer<byte[], byte[]> producer,
             LoadTopics topics,
@@ -135,7 +140,7 @@ final class EndsCommand implements Callable<Integer> {
                 var unused = producer.send(
                         new ProducerRecord<>(topics.topicOf(partition), topics.partitionOf(partition), null, value));
             }
-            producer.commitTransaction(); // throws when a record failed
+            producer.commitTransaction(); // Throws if a record failed.
             long committedNs = System.nanoTime();
             while (awaitEnd && !hasEnded(admin, id)) {
                 TimeUnit.MILLISECONDS.sleep(1);

@@ -26,13 +26,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf transactions ids}: what transactional ids cost that nobody uses. */
+/** {@code braid perf transactions ids}: measures the cost of idle transactional ids. */
 @Command(
         name = "ids",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Takes many transactional ids at a cluster of one broker, by requests made by hand over one"
-                + " connection, and says what they take of its heap (with --pid).")
+        description = "Initialize many transactional ids on a single-broker cluster, using raw requests over one"
+                + " connection. With --pid, reports their heap usage.")
 final class IdsCommand implements Callable<Integer> {
     private static final short FIND_VERSION = 4;
     private static final short INIT_VERSION = 4;
@@ -52,7 +52,7 @@ final class IdsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (ids < 1) {
-            throw new ParameterException(spec.commandLine(), "the numbers must be positive");
+            throw new ParameterException(spec.commandLine(), "--ids must be at least 1");
         }
         String run = "ids-" + Long.toString(System.nanoTime(), 36) + "-";
         Properties client = new Properties();
@@ -75,7 +75,7 @@ final class IdsCommand implements Callable<Integer> {
         }
     }
 
-    /** The topic of the coordinators is made when it is first asked for. */
+    /** Waits for a coordinator. The first lookup creates the transaction state topic. */
     private static void awaitCoordinator(Connection connection, String run) throws IOException, InterruptedException {
         Errors error;
         do {
@@ -98,7 +98,7 @@ final class IdsCommand implements Callable<Integer> {
                 ask(connection, asked, run + next++);
             } else {
                 String id = asked.remove();
-                if (!taken(connection)) { // its coordinator is still loading
+                if (!taken(connection)) { // The coordinator is still loading.
                     ask(connection, asked, id);
                 }
             }
@@ -121,6 +121,6 @@ final class IdsCommand implements Callable<Integer> {
         if (error == Errors.NONE || error.exception() instanceof RetriableException) {
             return error == Errors.NONE;
         }
-        throw error.exception("a transactional id is refused; is this the only broker?");
+        throw error.exception("the broker rejected a transactional id; this command requires a single-broker cluster");
     }
 }

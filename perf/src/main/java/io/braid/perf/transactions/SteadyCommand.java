@@ -21,13 +21,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf transactions steady}: what transactions cost a producer that sends all the time. */
+/** {@code braid perf transactions steady}: measures the throughput cost of transactions. */
 @Command(
         name = "steady",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "One producer sends as fast as it can and commits at regular intervals; a run, and a result line,"
-                + " for each interval.")
+        description = "Produce at full speed and commit at a fixed interval. Prints one JSON line per interval.")
 final class SteadyCommand implements Callable<Integer> {
 
     @Mixin
@@ -38,28 +37,34 @@ final class SteadyCommand implements Callable<Integer> {
             paramLabel = "MS,...",
             split = ",",
             defaultValue = "0,100",
-            description = "Intervals between commits; 0 for no transactions (default: ${DEFAULT-VALUE}).")
+            description = "Commit intervals; 0 disables transactions (default: ${DEFAULT-VALUE}).")
     private List<Integer> intervalsMs;
 
     @Option(names = "--partitions", defaultValue = "16", description = "Default: ${DEFAULT-VALUE}.")
     private int partitions;
 
-    @Option(names = "--replicas", defaultValue = "1", description = "Of each partition (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--replicas", defaultValue = "1", description = "Replication factor (default: ${DEFAULT-VALUE}).")
     private int replicas;
 
-    @Option(names = "--size", defaultValue = "1024", description = "Bytes of a value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
-    @Option(names = "--batch", defaultValue = "131072", description = "batch.size (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--batch",
+            defaultValue = "131072",
+            description = "Maximum batch size in bytes (default: ${DEFAULT-VALUE}).")
     private int batch;
 
-    @Option(names = "--reps", defaultValue = "1", description = "Times each, in turn (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--reps",
+            defaultValue = "1",
+            description = "Repetitions, alternating between the intervals (default: ${DEFAULT-VALUE}).")
     private int reps;
 
     @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
     private int warmUpSeconds;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "Counted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "15", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Spec
@@ -72,7 +77,7 @@ final class SteadyCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         boolean positive = partitions > 0 && replicas > 0 && size > 0 && batch > 0 && reps > 0 && seconds > 0;
         if (!positive || warmUpSeconds < 0 || intervalsMs.stream().anyMatch(ms -> ms < 0)) {
-            throw new ParameterException(spec.commandLine(), "the numbers must be positive");
+            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
         }
         for (int rep = 0; rep < reps; rep++) {
             for (int intervalMs : intervalsMs) {
@@ -123,7 +128,7 @@ final class SteadyCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns, with everything acknowledged, how many transactions it were. */
+    /** Sends for the given time, waits for all acknowledgments, and returns the number of transactions. */
     private long send(KafkaProducer<byte[], byte[]> producer, String topic, int intervalMs, int forSeconds) {
         byte[] value = new byte[size];
         long intervalNs = TimeUnit.MILLISECONDS.toNanos(intervalMs);

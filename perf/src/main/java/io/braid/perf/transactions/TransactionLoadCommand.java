@@ -5,11 +5,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf transactions}: one subcommand a load. */
+/** {@code braid perf transactions}, with one subcommand per workload. */
 @Command(
         name = "transactions",
         mixinStandardHelpOptions = true,
-        description = "Loads by transactions.",
+        description = "Benchmark transactions.",
         subcommands = {EndsCommand.class, SteadyCommand.class, IdsCommand.class})
 public final class TransactionLoadCommand implements Runnable {
 
@@ -18,6 +18,6 @@ public final class TransactionLoadCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which load?");
+        throw new ParameterException(spec.commandLine(), "missing subcommand");
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Loads by transactions, through Kafka's protocol alone, so that they run against Braid and Apache Kafka alike. Begin with {@link
- * io.braid.perf.transactions.EndsCommand}.
+ * Transaction benchmarks. They use only the Kafka protocol, so they run against both Braid and Apache Kafka. Start with
+ * {@link io.braid.perf.transactions.EndsCommand}.
  */
 package io.braid.perf.transactions;

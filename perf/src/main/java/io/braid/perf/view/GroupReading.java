@@ -20,7 +20,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A new group of kafka-clients that reads from the beginning, a thread for each member, until it has a number of records. Used once, by one thread. */
+/**
+ * Consumes a given number of records from the beginning with a new kafka-clients group, using one thread per member.
+ * Used once, by one thread.
+ */
 final class GroupReading {
     private final String bootstrap;
     private final int members;
@@ -37,8 +40,10 @@ final class GroupReading {
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param subscription makes a member subscribe
-     * @param wanted records that there are
+     * Creates the group.
+     *
+     * @param subscription subscribes one member
+     * @param wanted the number of records in the topics
      */
     GroupReading(String bootstrap, int members, Consumer<KafkaConsumer<byte[], byte[]>> subscription, long wanted) {
         this.bootstrap = bootstrap;
@@ -48,11 +53,12 @@ final class GroupReading {
     }
 
     /**
-     * Reads, and adds what it took to a line: {@code firstRecordMs} from the start of the group, {@code seconds} and rates from the first record to the
-     * last, CPU from the start, {@code fetches} and {@code fetchMeanMs}, and {@code clientHeapBytes}, what the members hold more after a collection at the end than at the start.
+     * Consumes the records and adds the results to the line: {@code firstRecordMs} and CPU usage since the group
+     * started, {@code seconds} and rates between the first and the last record, {@code fetches}, {@code fetchMeanMs},
+     * and {@code clientHeapBytes}, the growth of the heap after GC.
      *
-     * @return records a second
-     * @throws IOException a member failed, nothing more came for a time, or there were more records than wanted
+     * @return the records per second
+     * @throws IOException if a member fails, the group stalls, or it receives too many records
      */
     double run(List<Long> pids, Duration patience, ResultLine line) throws IOException, InterruptedException {
         long heapBefore = ClientMemory.afterGc().heapBytes();
@@ -95,13 +101,12 @@ final class GroupReading {
             long sinceNs = System.nanoTime() - Math.max(startNs, lastNs.get());
             if (!failures.isEmpty() || sinceNs > patience.toNanos()) {
                 throw new IOException(
-                        "the group has " + records.get() + " of " + wanted + " records, and no more come",
-                        failures.peek());
+                        "the group stalled after " + records.get() + " of " + wanted + " records", failures.peek());
             }
             TimeUnit.MILLISECONDS.sleep(1);
         }
         if (records.get() > wanted) {
-            throw new IOException("the group got " + records.get() + " records where there are " + wanted);
+            throw new IOException("the group received " + records.get() + " records, but only " + wanted + " exist");
         }
     }
 

@@ -23,11 +23,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * How long records take from when they are due to be written, to many topics in turn, until a group that reads the view has them. Used once, by one
- * thread; another one reads.
+ * Measures the latency from the scheduled write of records to many topics until a group reads them through the view.
+ * Used once, by one thread; a second thread consumes.
  */
 final class ViewLatency {
-    /** Of all topics; a producer asks about each before its first record. */
+    /** The number of topics to write to. It is limited because the producer first fetches the metadata of each. */
     private static final int TOPICS = 200;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -50,7 +50,7 @@ final class ViewLatency {
         this.recordBytes = Math.max(MIN_RECORD_BYTES, recordBytes);
     }
 
-    /** Writes on a schedule for a while, of which the first third does not count, and adds {@code p50Ms} and its like to the line. */
+    /** Writes at a fixed rate and adds the latency percentiles to the line, ignoring the first third of the records. */
     void run(int rate, int seconds, List<Long> pids, ResultLine line) throws IOException, InterruptedException {
         long all = (long) rate * seconds;
         long warmUp = all / 3;
@@ -92,7 +92,7 @@ final class ViewLatency {
         });
     }
 
-    /** Writes records, which are of time 0 and do not count, until the group gets one. */
+    /** Writes probe records with timestamp 0 until the group receives one. */
     private void awaitReader(LoadProducer producer, String topic) throws IOException, InterruptedException {
         long startedNs = System.nanoTime();
         while (read.get() == 0) {
@@ -101,7 +101,7 @@ final class ViewLatency {
             TimeUnit.MILLISECONDS.sleep(50);
         }
         producer.flush();
-        TimeUnit.MILLISECONDS.sleep(500); // what is on its way comes before the first that counts
+        TimeUnit.MILLISECONDS.sleep(500); // Let in-flight probe records arrive before counting starts.
         read.set(0);
     }
 
@@ -115,7 +115,7 @@ final class ViewLatency {
 
     private void checkOn(long startedNs) throws IOException {
         if (failure.get() != null || System.nanoTime() - startedNs > PATIENCE.toNanos()) {
-            throw new IOException("records do not come through the view; it has " + read.get(), failure.get());
+            throw new IOException("the view stopped delivering after " + read.get() + " records", failure.get());
         }
     }
 

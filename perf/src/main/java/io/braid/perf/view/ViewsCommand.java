@@ -37,16 +37,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid perf views}: very many topics read as one. */
+/** {@code braid perf views}: measures reading many topics through one view. */
 @Command(
         name = "views",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a node with very many topics of some records each, a view of them, and an ordinary topic with as many"
-                    + " records. A group of kafka-clients reads the topic and the view in turn, from the beginning; then"
-                    + " records are written on a schedule, and timed until a reader of the view has them.",
-            "Prints a JSON line for each reading, one with the ratio of the medians, and one with the times."
+            "Compare a view of many small topics with an ordinary topic of the same size. Starts a node"
+                    + " and reads both from the beginning, in turn, with a kafka-clients group. Then writes at a"
+                    + " fixed rate and measures the latency through the view.",
+            "Prints one JSON line per read, one with the ratio of the medians, and one with the latencies."
         })
 public final class ViewsCommand implements Callable<Integer> {
     private static final int NODE = 1;
@@ -60,7 +60,7 @@ public final class ViewsCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int QUIET_SECONDS = 10;
 
-    /** Segments are sorted as soon as they are sealed. */
+    /** The settings that sort segments as soon as they are sealed. */
     private static final Map<String, String> SORTING = Map.of(
             "log.rewrite.sort.after.ms", "1",
             "log.rewrite.interval.ms", "1000",
@@ -73,69 +73,70 @@ public final class ViewsCommand implements Callable<Integer> {
             names = "--records",
             paramLabel = "N",
             defaultValue = "5",
-            description = "In each (default: ${DEFAULT-VALUE}).")
+            description = "Records per topic (default: ${DEFAULT-VALUE}).")
     private int records;
 
     @Option(
             names = "--record-bytes",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Of a value (default: ${DEFAULT-VALUE}).")
+            description = "Value size (default: ${DEFAULT-VALUE}).")
     private int recordBytes;
 
     @Option(
             names = "--members",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Of the group that reads (default: ${DEFAULT-VALUE}).")
+            description = "Members of the consumer group (default: ${DEFAULT-VALUE}).")
     private int members;
 
     @Option(
             names = "--reps",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Times that each is read, after once that is not counted (default: ${DEFAULT-VALUE}).")
+            description = "Reads of each, after one warm-up read (default: ${DEFAULT-VALUE}).")
     private int reps;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Records a second that are timed (default: ${DEFAULT-VALUE}).")
+            description = "Records per second in the latency measurement (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "30",
-            description = "For so long, the first third not counted (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Duration of the latency measurement; the first third is a warm-up (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--sorted", description = "Has the node sort all segments before they are read.")
+    @Option(names = "--sorted", description = "Sort all segments before reading.")
     private boolean sorted;
 
     @Option(
             names = "--beside-kafka",
             paramLabel = "DIR",
-            description = "Then a node of Apache Kafka, from this distribution or directory of jars, whose topics are"
-                    + " subscribed to by a pattern; perf/compare.sh --fetch prints one.")
+            description = "Also measure a pattern subscription on Apache Kafka, from this distribution or jar"
+                    + " directory; perf/compare.sh --fetch prints one.")
     private Optional<Path> besideKafka = Optional.empty();
 
     @Option(
             names = "--kafka-topics",
             paramLabel = "N",
             defaultValue = "5000",
-            description = "Apache Kafka: as many as it can hold (default: ${DEFAULT-VALUE}).")
+            description = "Topics on Apache Kafka, which supports fewer (default: ${DEFAULT-VALUE}).")
     private int kafkaTopics;
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
             defaultValue = "1g",
-            description = "Of a node (default: ${DEFAULT-VALUE}).")
+            description = "Heap size of the node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the node of Braid.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of the Braid node; repeatable.")
     private Map<String, String> settings = new HashMap<>();
 
     @Spec
@@ -146,7 +147,8 @@ public final class ViewsCommand implements Callable<Integer> {
         if (Stream.of(topics, records, members, reps, rate, seconds, kafkaTopics)
                         .anyMatch(n -> n < 1)
                 || recordBytes < 16) {
-            throw new ParameterException(spec.commandLine(), "numbers must be above 0, and --record-bytes at least 16");
+            throw new ParameterException(
+                    spec.commandLine(), "numeric options must be positive, and --record-bytes at least 16");
         }
         Path directory = Files.createTempDirectory("braid-views-");
         try {
@@ -184,8 +186,6 @@ public final class ViewsCommand implements Callable<Integer> {
         }
     }
 
-    // ---- Braid
-
     private void braid(LocalCluster node) throws Exception {
         LoadTopics many = fill(node, topics, false);
         int shards = createView(node);
@@ -205,16 +205,16 @@ public final class ViewsCommand implements Callable<Integer> {
                 .put("topicRecordsPerS", topic)
                 .put("viewRecordsPerS", view)
                 .put("ratio", view / topic));
-        say("writing " + rate + " records a second for " + seconds + " s");
+        say("writing " + rate + " records per second for " + seconds + " s");
         ResultLine times = line("braid", "latency", topics).put("rate", rate);
         new ViewLatency(node.bootstrap(), VIEW, many, recordBytes).run(rate, seconds, node.pids(), times);
         print(times);
     }
 
-    /** Writes a batch with each record to each topic, round by round, as devices do. */
+    /** Writes one single-record batch to each topic per round, as a fleet of devices would. */
     private LoadTopics fill(LocalCluster node, int count, boolean idempotent)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        say("making " + count + " topics with " + records + " records each");
+        say("creating " + count + " topics with " + records + " records each");
         LoadTopics many = new LoadTopics(PREFIX, count, 1, 1);
         try (Admin admin = admin(node)) {
             many.create(admin);
@@ -250,7 +250,7 @@ public final class ViewsCommand implements Callable<Integer> {
         return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
     }
 
-    /** Returns how many partitions it has. */
+    /** Creates the view and returns its partition count. */
     private static int createView(LocalCluster node) throws InterruptedException, ExecutionException, TimeoutException {
         try (Admin admin = admin(node)) {
             NewTopic view =
@@ -282,7 +282,7 @@ public final class ViewsCommand implements Callable<Integer> {
             producer.flush();
         }
         if (failure.get() != null) {
-            throw new IOException("the ordinary topic could not be filled", failure.get());
+            throw new IOException("cannot fill the ordinary topic", failure.get());
         }
     }
 
@@ -290,7 +290,7 @@ public final class ViewsCommand implements Callable<Integer> {
         return (long) ofTopics * records;
     }
 
-    /** Restarts the node, which seals all segments, and waits until its files stay as they are. */
+    /** Restarts the node to seal all segments, then waits until its set of files stops changing. */
     private void sort(LocalCluster node) throws IOException, InterruptedException {
         say("waiting until the segments are sorted");
         node.stop(NODE);
@@ -313,7 +313,7 @@ public final class ViewsCommand implements Callable<Integer> {
 
     private double read(LocalCluster node, String what, String topic, int rep)
             throws IOException, InterruptedException {
-        say("reading the " + what + (rep == 0 ? ", not counted" : ""));
+        say("reading the " + what + (rep == 0 ? " (warm-up)" : ""));
         ResultLine line = line("braid", what, topics).put("rep", rep);
         double perSecond = new GroupReading(
                         node.bootstrap(), members, consumer -> consumer.subscribe(List.of(topic)), all(topics))
@@ -330,12 +330,10 @@ public final class ViewsCommand implements Callable<Integer> {
         return inOrder.size() % 2 == 1 ? inOrder.get(middle) : (inOrder.get(middle - 1) + inOrder.get(middle)) / 2;
     }
 
-    // ---- Apache Kafka
-
     private void kafka(LocalCluster node) throws Exception {
-        fill(node, kafkaTopics, true); // what it refuses at first is sent again
+        fill(node, kafkaTopics, true); // Kafka may reject the first writes, so retries must be idempotent.
         for (int rep = 1; rep <= reps; rep++) {
-            say("reading Kafka's topics by a pattern");
+            say("reading Kafka's topics with a pattern subscription");
             ResultLine line = line("kafka", "pattern", kafkaTopics).put("rep", rep);
             new GroupReading(
                             node.bootstrap(),
@@ -346,8 +344,6 @@ public final class ViewsCommand implements Callable<Integer> {
             print(line);
         }
     }
-
-    // ---- output
 
     private ResultLine line(String broker, String what, int ofTopics) {
         return new ResultLine("views")

@@ -1,5 +1,5 @@
 /**
- * Reading very many topics as one: Braid's views beside an ordinary topic, and beside Apache Kafka with a subscription by pattern. Begin with {@link
- * io.braid.perf.view.ViewsCommand}.
+ * Compares reading many topics through a Braid view with reading an ordinary topic, and with a pattern subscription on
+ * Apache Kafka. Start with {@link io.braid.perf.view.ViewsCommand}.
  */
 package io.braid.perf.view;

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/** A blocking connection to a node; answers come in the order of the requests. One thread. */
+/** A blocking connection to a node. Responses arrive in request order. Owned by one thread. */
 public final class Connection implements AutoCloseable {
     private static final String CLIENT_ID = "braid-perf";
 
@@ -20,17 +20,17 @@ public final class Connection implements AutoCloseable {
     private int nextCorrelationId;
     private int awaitedCorrelationId;
 
-    /** Connects to a node that speaks PLAINTEXT, and waits until it has. */
+    /** Connects to a PLAINTEXT listener. */
     public Connection(InetSocketAddress address) throws IOException {
         frames = new PlainFrames(address);
     }
 
-    /** The same, as these brokers are to be talked to. */
+    /** Connects with the TLS and authentication settings of the given cluster. */
     public Connection(InetSocketAddress address, Brokers brokers) throws IOException {
         frames = brokers.plain() ? new PlainFrames(address) : new SecuredFrames(address, brokers.forKafka());
     }
 
-    /** Sends a request without waiting for its answer. */
+    /** Sends a request without waiting for its response. */
     public void send(ApiKeys api, short version, ApiMessage request) throws IOException {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(api.id)
@@ -52,13 +52,13 @@ public final class Connection implements AutoCloseable {
         frames.send(out);
     }
 
-    /** Waits for the next answer: its body, good until the next call. */
+    /** Waits for the next response and returns its body, which is valid until the next call. */
     public ByteBuffer receive(ApiKeys api, short version) throws IOException {
         ByteBuffer in = frames.receive();
         ResponseHeaderData header =
                 new ResponseHeaderData(new ByteBufferAccessor(in), api.responseHeaderVersion(version));
         if (header.correlationId() != awaitedCorrelationId++) {
-            throw new IOException("an answer to request " + header.correlationId() + " came out of order");
+            throw new IOException("the response to request " + header.correlationId() + " arrived out of order");
         }
         return in;
     }

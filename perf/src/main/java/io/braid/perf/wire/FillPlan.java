@@ -3,15 +3,15 @@ package io.braid.perf.wire;
 import io.braid.perf.measure.LoadTopics;
 
 /**
- * What is written how. Immutable.
+ * The parameters of a {@link Filler}. Immutable.
  *
- * @param topics whose partitions are written to
- * @param recordBytes of a value
- * @param partitionsPerRequest a batch each
- * @param connections at a time
- * @param inFlight requests on each connection
- * @param idempotent each partition has a producer of its own
- * @param alone nobody else writes to these partitions, so that the offsets must be the rounds
+ * @param topics the topics to write to
+ * @param recordBytes the value size
+ * @param partitionsPerRequest the partitions per request, with one batch each
+ * @param connections the number of concurrent connections
+ * @param inFlight the in-flight requests per connection
+ * @param idempotent whether each partition gets its own producer id
+ * @param alone whether this is the only writer, in which case each offset must equal its round
  */
 public record FillPlan(
         LoadTopics topics,
@@ -23,22 +23,22 @@ public record FillPlan(
         boolean alone) {
     private static final long FIRST_PRODUCER_ID = 1L << 40;
 
-    /** Of all topics together. */
+    /** Returns the total partition count. */
     public int partitions() {
         return topics.partitions();
     }
 
-    /** Requests that it takes to write to every partition once. */
+    /** Returns the number of requests needed to write to every partition once. */
     int chunks() {
         return (partitions() + partitionsPerRequest - 1) / partitionsPerRequest;
     }
 
-    /** The first of a request's partitions, by their numbers among all. */
+    /** Returns the global index of a request's first partition. */
     int firstOf(int chunk) {
         return chunk * partitionsPerRequest;
     }
 
-    /** The number behind a request's last partition. */
+    /** Returns the global index after a request's last partition. */
     int endOf(int chunk) {
         return Math.min(partitions(), firstOf(chunk) + partitionsPerRequest);
     }

@@ -18,11 +18,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Writes one record to each partition of some topics, and again, a batch each and very many batches a request. A partition is always written
- * over the same connection, so that its records come in order. Blocks; the work runs on a thread for each connection.
+ * Writes rounds of one record per partition, with one batch per record and many batches per request. Each partition
+ * always uses the same connection, which preserves its order. Blocks; uses one thread per connection.
  */
 public final class Filler {
-    /** The last version that names topics. */
+    /** The last version that uses topic names. */
     private static final short VERSION = 12;
 
     private static final int TIMEOUT_MS = 60_000;
@@ -30,18 +30,18 @@ public final class Filler {
     private final InetSocketAddress address;
     private final FillPlan plan;
 
-    /** @param address of the broker that leads all of them */
+    /** Creates a filler for the broker that leads all the partitions. */
     public Filler(InetSocketAddress address, FillPlan plan) {
         this.address = address;
         this.plan = plan;
     }
 
     /**
-     * Writes the records of these rounds to every partition; what a producer wrote already comes back as a duplicate, and is good.
+     * Writes the given rounds to every partition. The broker acknowledges repeated idempotent batches as duplicates.
      *
-     * @param fromRound first sequence, and first offset where nobody else writes
-     * @param rounds how many
-     * @throws IOException the node refused a batch or gave it another offset
+     * @param fromRound the first sequence number, which is also the first offset if there is no other writer
+     * @param rounds the number of rounds
+     * @throws IOException if the broker rejects a batch or assigns an unexpected offset
      */
     public void fill(int fromRound, int rounds) throws IOException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(plan.connections());

@@ -4,12 +4,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A connection as whole frames, each way in order. One thread; blocks. */
+/** A connection that sends and receives complete frames in order. Owned by one thread; blocks. */
 interface Frames extends Closeable {
 
-    /** Sends a frame that begins with its length; the buffer may be used again when this returns. */
+    /** Sends a frame, including its length prefix. The buffer may be reused on return. */
     void send(ByteBuffer frame) throws IOException;
 
-    /** Waits for the next frame: what is behind its length, good until the next call. */
+    /** Waits for the next frame and returns it without its length prefix. The buffer is valid until the next call. */
     ByteBuffer receive() throws IOException;
 }

@@ -7,7 +7,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** Frames as they are. */
+/** Frames over a plaintext socket. */
 final class PlainFrames implements Frames {
     private final SocketChannel channel;
     private ByteBuffer in = ByteBuffer.allocateDirect(1 << 20);

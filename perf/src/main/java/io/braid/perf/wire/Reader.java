@@ -14,9 +14,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Reads every record that a {@link Filler} wrote back and checks it. One thread; blocks. */
+/** Reads and verifies every record that a {@link Filler} wrote. Owned by one thread; blocks. */
 public final class Reader {
-    /** The last version that names topics. */
+    /** The last version that uses topic names. */
     private static final short VERSION = 12;
 
     private static final int MAX_BYTES = 16 << 20;
@@ -29,36 +29,36 @@ public final class Reader {
     private final List<String> problems = new ArrayList<>();
     private long records;
 
-    /** @param address of the broker that leads all partitions */
+    /** Creates a reader for the broker that leads all the partitions. */
     public Reader(InetSocketAddress address, FillPlan plan) {
         this.address = address;
         this.plan = plan;
         this.pattern = new RecordPattern(plan.recordBytes());
     }
 
-    /** Records that were what they should be, so far. */
+    /** Returns the number of records verified so far. */
     public long records() {
         return records;
     }
 
-    /** What was wrong, up to ten; empty when nothing. */
+    /** Returns up to ten verification errors. */
     public List<String> problems() {
         return problems;
     }
 
-    /** Reads the offsets below {@code rounds} of every partition; stops at the tenth problem. */
+    /** Verifies the offsets below {@code rounds} in every partition. Stops after ten errors. */
     public void check(int rounds) throws IOException {
         try (Connection connection = new Connection(address)) {
             for (int chunk = 0; chunk < plan.chunks() && problems.size() < MAX_PROBLEMS; chunk++) {
                 long[] next = new long[plan.endOf(chunk) - plan.firstOf(chunk)];
                 while (fetch(connection, plan.firstOf(chunk), next, rounds)) {
-                    // Until all of them have been read.
+                    // Fetch until the chunk is complete.
                 }
             }
         }
     }
 
-    /** One request for what is missing yet; false when nothing is, or nothing more comes. */
+    /** Fetches the remaining records. Returns false if none remain or the fetch makes no progress. */
     private boolean fetch(Connection connection, int first, long[] next, int rounds) throws IOException {
         List<FetchRequestData.FetchTopic> topics = new ArrayList<>();
         Map<String, Integer> firstOfTopic = new HashMap<>();
@@ -102,7 +102,7 @@ public final class Reader {
         return true;
     }
 
-    /** @param number of the partition among all */
+    /** Verifies the fetched records of the partition with the global index {@code number}. */
     private void take(FetchResponseData.PartitionData partition, int number, int first, long[] next) {
         if (partition.errorCode() != Errors.NONE.code()) {
             problems.add("partition " + number + ": " + Errors.forCode(partition.errorCode()));

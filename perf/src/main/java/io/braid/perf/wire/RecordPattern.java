@@ -7,10 +7,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * Batches of one record each whose value tells partition and offset, made from a template by setting what differs; and the check of
- * such a batch. One thread.
+ * Builds and verifies single-record batches by patching a template. Owned by one thread.
  *
- * <p>A value: int32 partition, int64 offset, then bytes that follow from both.
+ * <p>A value consists of the int32 partition, the int64 offset, and bytes derived from both.
  */
 final class RecordPattern {
     private static final int BASE_OFFSET = 0;
@@ -26,7 +25,6 @@ final class RecordPattern {
     private final int valueBytes;
     private final CRC32C crc = new CRC32C();
 
-    /** @param recordBytes of a value */
     RecordPattern(int recordBytes) {
         if (recordBytes < MIN_VALUE_BYTES) {
             throw new IllegalArgumentException("records must have at least " + MIN_VALUE_BYTES + " bytes");
@@ -38,7 +36,7 @@ final class RecordPattern {
         template = new byte[batch.remaining()];
         batch.get(template);
         valueBytes = recordBytes;
-        valueAt = template.length - 1 - recordBytes; // behind the value: the number of headers, 0
+        valueAt = template.length - 1 - recordBytes; // The value is followed by a header count of 0.
     }
 
     int batchBytes() {
@@ -46,10 +44,9 @@ final class RecordPattern {
     }
 
     /**
-     * Puts a batch at the buffer's position.
+     * Writes a batch at the buffer's position.
      *
-     * @param producerId -1 for a batch without a producer
-     * @param sequence of the record
+     * @param producerId the producer id, or -1 for a non-idempotent batch
      */
     void put(ByteBuffer target, int partition, long offset, long producerId, int sequence) {
         int start = target.position();
@@ -63,7 +60,7 @@ final class RecordPattern {
         target.putInt(start + CRC, crcOf(target, start));
     }
 
-    /** Why the batch at an index is not the one that was put, or null when it is. */
+    /** Describes how the batch at an index differs from the expected one, or returns null if it matches. */
     String problem(ByteBuffer records, int start, int partition, long offset) {
         if (records.limit() - start < template.length) {
             return "has " + (records.limit() - start) + " bytes instead of " + template.length;
@@ -72,7 +69,7 @@ final class RecordPattern {
             return "has offset " + records.getLong(start + BASE_OFFSET);
         }
         if (records.getInt(start + CRC) != crcOf(records, start)) {
-            return "has a wrong CRC";
+            return "has an invalid CRC";
         }
         boolean same = records.getInt(start + valueAt) == partition
                 && records.getLong(start + valueAt + 4) == offset
@@ -80,7 +77,7 @@ final class RecordPattern {
         for (int i = MIN_VALUE_BYTES; same && i < valueBytes; i++) {
             same = records.get(start + valueAt + i) == 0;
         }
-        return same ? null : "has another value";
+        return same ? null : "has an unexpected value";
     }
 
     private static int mix(int partition, long offset) {

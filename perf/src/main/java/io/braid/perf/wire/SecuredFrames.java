@@ -16,7 +16,7 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
-/** Frames through TLS, a login, or both, by what kafka-clients have for that. */
+/** Frames over TLS, SASL or both, using the network layer of kafka-clients. */
 final class SecuredFrames implements Frames {
     private static final String ID = "0";
     private static final long POLL_MS = 1_000;
@@ -26,9 +26,9 @@ final class SecuredFrames implements Frames {
     private final ArrayDeque<ByteBuffer> received = new ArrayDeque<>();
 
     /**
-     * Connects, and waits until the broker takes requests.
+     * Connects and completes the handshakes.
      *
-     * @param settings of a client of kafka-clients
+     * @param settings a kafka-clients configuration
      */
     SecuredFrames(InetSocketAddress address, Map<String, Object> settings) throws IOException {
         LogContext log = new LogContext();

@@ -1,6 +1,6 @@
 /**
- * Requests and answers made by hand over blocking connections, without a client library, where that would be the bound: batches for
- * very many partitions in one request, heartbeats of very many members. Works on every broker that speaks the protocol. Begin with
- * {@link io.braid.perf.wire.Connection}.
+ * Raw Kafka requests over blocking connections, for workloads in which a client library would be the bottleneck:
+ * batches for many partitions in one request, and heartbeats of many members. Works with any Kafka-compatible broker.
+ * Start with {@link io.braid.perf.wire.Connection}.
  */
 package io.braid.perf.wire;

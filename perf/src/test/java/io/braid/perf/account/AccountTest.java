@@ -25,7 +25,7 @@ class AccountTest {
     }
 
     @Test
-    void timesOfThreadsAreSpreadOverTheirStacks() {
+    void threadTimeIsApportionedByStackSamples() {
         Account account = new Account();
 
         account.add(
@@ -38,11 +38,11 @@ class AccountTest {
                         "[braid-shard-0 tid=1];io/braid/A.a_[j];writev;generic_perform_write_[k] 9",
                         "[braid-check-7 tid=3];io/braid/C.c_[j];updateBytesCRC32C 1"));
 
-        assertThat(account.seconds(Part.CHECK)).as("and a thread that ended").isCloseTo(1 + 2, EXACT);
+        assertThat(account.seconds(Part.CHECK)).as("includes an exited thread").isCloseTo(1 + 2, EXACT);
         assertThat(account.seconds(Part.REST)).isCloseTo(3, EXACT);
         assertThat(account.seconds(Part.COPY)).isCloseTo(4, EXACT);
-        assertThat(account.seconds(Part.JIT)).as("without any sample").isCloseTo(5, EXACT);
-        assertThat(account.seconds()).as("all that the process used").isCloseTo(15, EXACT);
+        assertThat(account.seconds(Part.JIT)).as("a thread without samples").isCloseTo(5, EXACT);
+        assertThat(account.seconds()).as("total process time").isCloseTo(15, EXACT);
         assertThat(account.coldSeconds()).isCloseTo(3, EXACT);
         assertThat(account.top(Part.COPY, 5))
                 .extracting(Account.Place::name)
@@ -51,7 +51,7 @@ class AccountTest {
     }
 
     @Test
-    void whereTheKernelIsHiddenBothKindsOfTimeBelongToAllStacks() {
+    void userAndKernelTimeAreSpreadOverAllStacksWhenKernelFramesAreHidden() {
         Account account = new Account();
 
         account.add(
@@ -65,7 +65,7 @@ class AccountTest {
     }
 
     @Test
-    void aLineOfProcMayHaveAnyName() {
+    void procStatNameMayContainSpacesAndParentheses() {
         String stat = "42 (a) b (c) S 2 1 1 0 -1 64 77 0 0 0 250 125 0 0 20 0 1 0 9 0 0";
 
         assertThat(ThreadTimes.times(stat)).isEqualTo(new Times("a) b (c", 2.5, 1.25));
@@ -73,7 +73,7 @@ class AccountTest {
     }
 
     @Test
-    void countersOfProcessesAreAddedUp() {
+    void processCountersAreSummed() {
         KernelCounters before = KernelCounters.parse(List.of("syscw: 3", "nr_free_pages 9"));
         KernelCounters after = KernelCounters.parse(List.of(
                 "rchar: 10",
@@ -90,7 +90,7 @@ class AccountTest {
     }
 
     @Test
-    void stacksAreReadWithTheirKindsOfCode() {
+    void parsedFramesHaveTheirCodeKind() {
         SampledStack stack = SampledStack.parse("[my thread tid=12];java/lang/Thread.run_[0];writev;vfs_write_[k] 7");
 
         assertThat(stack.thread()).isEqualTo("my thread");
@@ -107,7 +107,7 @@ class AccountTest {
     }
 
     @Test
-    void theTableHasAMedianAndItsSpreadForEachBroker() {
+    void tableShowsMedianAndRangePerBroker() {
         List<Measurement> all = List.of(
                 measurement("braid", 1, 4),
                 measurement("kafka", 1, 9),
@@ -120,7 +120,7 @@ class AccountTest {
                 .containsPattern("(?m)^ +Braid, warm +Kafka, warm$")
                 .containsPattern("(?m)^copy +3\\.00 \\(2\\.00-4\\.00\\) +9\\.00$")
                 .containsPattern("(?m)^all +3\\.00 \\(2\\.00-4\\.00\\) +9\\.00$")
-                .contains("  copy 3.00, -6.00 to Kafka's\n    3.000  generic_perform_write < io.braid.A.a\n");
+                .contains("  copy 3.00, -6.00 compared with Kafka\n    3.000  generic_perform_write < io.braid.A.a\n");
         Map<String, Object> line = JsonLine.parse(all.get(0).line().text());
         assertThat(line)
                 .containsEntry("load", "produce")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Stacks as async-profiler writes them, from nodes of Braid and of Apache Kafka on Linux 6. */
+/** Uses async-profiler stacks captured from Braid and Apache Kafka nodes on Linux 6. */
 class PartRulesTest {
     private static final String LOOP = "java/lang/Thread.run_[0];";
     private static final String NETTY = LOOP
@@ -36,7 +36,7 @@ class PartRulesTest {
                 "check           | kafka | org/apache/kafka/storage/internals/log/LogValidator.validateMessages_[j];java/util/Iterator.next_[j]",
                 "rest            | kafka | kafka/server/ReplicaManager.appendRecords_[j];java/util/HashMap.get_[j]",
             })
-    void aStackBelongsToWhatItsInnermostKnownFrameIsFor(String part, String thread, String frames) {
+    void innermostMatchingFrameDeterminesThePart(String part, String thread, String frames) {
         String outer =
                 switch (thread) {
                     case "net" -> NETTY;
@@ -51,7 +51,7 @@ class PartRulesTest {
 
     @ParameterizedTest
     @CsvSource({"C2 CompilerThre,JIT", "C1 CompilerThre,JIT", "GC Thread#1,GC", "G1 Conc#0,GC", "VM Thread,GC"})
-    void threadsOfTheJvmBelongToItWhateverTheyDo(String thread, String part) {
+    void jvmThreadsAreClassifiedByNameRegardlessOfStack(String thread, String part) {
         SampledStack stack = SampledStack.parse("[" + thread + " tid=7];start_thread;asm_exc_page_fault_[k] 1");
 
         assertThat(PartRules.decide(stack).part().text()).isEqualTo(part);

@@ -22,7 +22,7 @@ class RawFileTest {
     }
 
     @Test
-    void whatIsDoneIsKnownToTheNextRun() throws IOException {
+    void completedWorkloadsAreRememberedAcrossRuns() throws IOException {
         RawFile first = open();
         assertThat(first.isDone(PRODUCE, "braid", 1)).isFalse();
         first.addDone(PRODUCE, "braid", 1, List.of(new ResultLine("produce").put("mbPerS", 1.0)));
@@ -34,7 +34,7 @@ class RawFileTest {
     }
 
     @Test
-    void theMachineIsToldOnce() throws IOException {
+    void machineLineIsRecordedOnce() throws IOException {
         RawFile first = open();
         assertThat(first.machineKnown()).isFalse();
         first.add(List.of(new ResultLine("machine")));
@@ -42,7 +42,7 @@ class RawFileTest {
     }
 
     @Test
-    void aLineThatWasCutShortIsForgotten() throws IOException {
+    void incompleteLastLineIsDiscarded() throws IOException {
         RawFile first = open();
         first.addDone(PRODUCE, "braid", 1, List.of());
         Files.writeString(first.path(), "{\"workload\":\"done\",\"case\":\"pro", StandardOpenOption.APPEND);

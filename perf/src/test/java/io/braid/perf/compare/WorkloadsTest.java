@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** The commands of the comparison are those that the tools take. */
+/** Checks the comparison's commands against the tools' argument parsers. */
 class WorkloadsTest {
 
     static Stream<Extent> extents() {
@@ -25,7 +25,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("extents")
-    void everyCommandIsUnderstood(Extent extent) {
+    void everyCommandParses(Extent extent) {
         for (Session session : new Workloads(extent).sessions()) {
             List<String> nodes =
                     session.nodes() == 0 ? List.of() : List.of("--bootstrap", "127.0.0.1:1", "--pid", "1,2");
@@ -44,7 +44,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("extents")
-    void aNameAndABrokerAreOneWorkload(Extent extent) {
+    void workloadNamesAreUniquePerBroker(Extent extent) {
         List<String> keys = workloads(extent).stream()
                 .flatMap(one -> one.brokers().stream().map(broker -> one.name() + " " + broker))
                 .toList();
@@ -53,7 +53,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("extents")
-    void bothBrokersDoTheSameButForNumbersOfPartitions(Extent extent) {
+    void bothBrokersRunTheSameWorkloadsExceptForPartitionCounts(Extent extent) {
         assertThat(workloads(extent).stream()
                         .filter(one -> one.brokers().size() == 1)
                         .map(Workload::name)

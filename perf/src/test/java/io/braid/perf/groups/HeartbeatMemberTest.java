@@ -27,7 +27,7 @@ class HeartbeatMemberTest {
     }
 
     @Test
-    void theFirstHeartbeatJoinsWithAllItHasToSay() {
+    void firstHeartbeatIsAFullJoinRequest() {
         assertThat(member.next().memberEpoch()).isZero();
         assertThat(member.next().subscribedTopicNames()).containsExactly("t");
         assertThat(member.next().topicPartitions()).isEmpty();
@@ -35,7 +35,7 @@ class HeartbeatMemberTest {
     }
 
     @Test
-    void whatItIsGivenItOwnsInTheNextHeartbeatAndThenSaysNothingMore() {
+    void assignmentIsAcknowledgedOnceInTheNextHeartbeat() {
         member.take(assigned(3));
         assertThat(member.joined()).isFalse();
         assertThat(member.next().topicPartitions().get(0).topicId()).isEqualTo(TOPIC);
@@ -49,14 +49,14 @@ class HeartbeatMemberTest {
     }
 
     @Test
-    void theSameAssignmentAgainIsNothingNew() {
+    void unchangedAssignmentIsNotAcknowledgedAgain() {
         member.take(assigned(3));
         member.take(assigned(3));
         assertThat(member.joined()).isTrue();
     }
 
     @Test
-    void aFencedMemberJoinsAgain() {
+    void fencedMemberRejoins() {
         member.take(assigned(3));
         assertThat(member.take(answer(0).setErrorCode(Errors.FENCED_MEMBER_EPOCH.code())))
                 .isEqualTo(Errors.FENCED_MEMBER_EPOCH);
@@ -65,7 +65,7 @@ class HeartbeatMemberTest {
     }
 
     @Test
-    void aCoordinatorThatIsNotReadyIsAskedAgain() {
+    void loadingCoordinatorIsRetried() {
         assertThat(member.take(answer(0).setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())))
                 .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(member.joined()).isFalse();

@@ -11,7 +11,7 @@ class ShareTableTest {
     private final ShareTable shares = new ShareTable(3);
 
     @Test
-    void allIsSharedWhenEveryPartitionHasOneMember() {
+    void settledWhenEveryPartitionHasOneOwner() {
         shares.enter(1);
         shares.enter(2);
         shares.add(1, List.of(0, 2));
@@ -21,7 +21,7 @@ class ShareTableTest {
     }
 
     @Test
-    void aPartitionWithTwoMembersIsNotSettled() {
+    void notSettledWhileAPartitionHasTwoOwners() {
         shares.enter(1);
         shares.enter(2);
         shares.add(1, List.of(0, 1, 2));
@@ -32,7 +32,7 @@ class ShareTableTest {
     }
 
     @Test
-    void aMemberWithoutPartitionsIsWaitedFor() {
+    void notSettledWhileAMemberHasNoPartitions() {
         shares.enter(1);
         shares.add(1, List.of(0, 1, 2));
         shares.enter(2);
@@ -40,7 +40,7 @@ class ShareTableTest {
     }
 
     @Test
-    void whatALeavingMemberHadIsOpen() {
+    void partitionsOfALeavingMemberBecomeUnassigned() {
         shares.enter(1);
         shares.enter(2);
         shares.add(1, List.of(0, 1));
@@ -52,7 +52,7 @@ class ShareTableTest {
     }
 
     @Test
-    void waitingEndsWithTheLimit() throws InterruptedException {
+    void waitTimesOut() throws InterruptedException {
         shares.enter(1);
         assertThat(shares.awaitSettled(1)).isFalse();
         shares.add(1, List.of(0, 1, 2));

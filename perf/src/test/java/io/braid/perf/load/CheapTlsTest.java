@@ -27,7 +27,7 @@ class CheapTlsTest {
     }
 
     @Test
-    void isForClientsThatOnlyCheckTheBroker() throws IOException {
+    void appliesOnlyToClientsWithoutACertificate() throws IOException {
         assumeTrue(OpenSsl.isAvailable());
 
         assertThat(CheapTls.of(brokers("security.protocol=SSL")))

@@ -21,7 +21,7 @@ class FeedTest {
     private final Times times = new Times();
     private final Recording producer = new Recording();
 
-    /** Keeps what is sent, and acknowledges it at once or fails it. */
+    /** Records each send and immediately acknowledges or fails it. */
     private static final class Recording implements LoadProducer {
         private final List<String> places = new ArrayList<>();
         private final List<Long> sequences = new ArrayList<>();
@@ -59,7 +59,7 @@ class FeedTest {
     }
 
     @Test
-    void sequencesRiseByOneOverAllThatIsSent() {
+    void sequenceNumbersAreConsecutive() {
         Feed feed = Feed.even(producer, new LoadTopics("t", 4, 4, 1), 100, failures);
 
         feed.send(5);
@@ -72,7 +72,7 @@ class FeedTest {
     }
 
     @Test
-    void partitionsOfSeveralTopicsHaveTheirTurns() {
+    void partitionsOfSeveralTopicsAreUsedRoundRobin() {
         Feed feed = Feed.even(producer, new LoadTopics("t", 5, 2, 1), 100, failures);
 
         feed.send(10);
@@ -93,7 +93,7 @@ class FeedTest {
     }
 
     @Test
-    void timesCountFromWhenARecordWasDueThoughItWasSentLate() {
+    void latencyIsMeasuredFromTheScheduledTime() {
         Feed feed = Feed.even(producer, new LoadTopics("t", 1, 1, 1), 100, failures);
         FixedSchedule schedule = new FixedSchedule(System.nanoTime() - 2_000_000_000L, 100);
 

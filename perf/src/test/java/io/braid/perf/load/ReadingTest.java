@@ -22,7 +22,7 @@ class ReadingTest {
     private final Reading reading =
             new Reading(consumer, check, (topic, partition, offset, value) -> offsets.add(offset));
 
-    /** Gives what each poll is to give. */
+    /** Returns scripted records from each poll. */
     private static final class Scripted implements LoadConsumer {
         private final Deque<List<byte[]>> polls = new ArrayDeque<>();
         private long offset;
@@ -65,7 +65,7 @@ class ReadingTest {
     }
 
     @Test
-    void readsUntilAllAreThereAndPassesOverWhatSettlingWrote() {
+    void readsAllRecordsAndSkipsProbeRecords() {
         consumer.polls.add(List.of(new byte[1]));
         consumer.polls.add(List.of());
         consumer.polls.add(List.of(value(0), new byte[1], value(1)));
@@ -81,7 +81,7 @@ class ReadingTest {
     }
 
     @Test
-    void interruptEndsTheWaitForWhatDoesNotCome() throws InterruptedException {
+    void interruptStopsWaitingForMissingRecords() throws InterruptedException {
         consumer.polls.add(List.of(value(0)));
         Thread thread = new Thread(() -> reading.readUntil(2));
         thread.start();

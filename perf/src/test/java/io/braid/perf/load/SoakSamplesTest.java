@@ -21,7 +21,7 @@ class SoakSamplesTest {
     }
 
     @Test
-    void whatStaysIsGood() {
+    void stableUsagePasses() {
         for (int i = 0; i < 30; i++) {
             sample(50 + i % 3, 70, 400 + i, 20);
         }
@@ -31,7 +31,7 @@ class SoakSamplesTest {
     }
 
     @Test
-    void eachThingThatGrowsIsNamed() {
+    void everyGrowingResourceIsReported() {
         for (int i = 0; i < 30; i++) {
             sample(50 + i, 70 + 2 * i, 400 + 10 * i, 20 + i);
         }
@@ -44,7 +44,7 @@ class SoakSamplesTest {
     }
 
     @Test
-    void longSeriesAreThinnedOutInTheLine() {
+    void longSeriesAreDownsampled() {
         for (int i = 0; i < 1_000; i++) {
             sample(i, 1, 1, 1);
         }

@@ -20,7 +20,7 @@ class TrendTest {
     }
 
     @Test
-    void leakIsSeenThroughNoise() {
+    void leakIsDetectedDespiteNoise() {
         Random random = new Random(1);
         for (int i = 0; i < COUNT; i++) {
             values[i] = 100 + 0.1 * seconds[i] + random.nextDouble();
@@ -29,11 +29,11 @@ class TrendTest {
         Trend trend = Trend.of(seconds, values);
 
         assertThat(trend.perSecond()).isCloseTo(0.1, within(0.005));
-        assertThat(trend.growth()).isCloseTo(39, within(2.0)); // over two thirds of 590 s
+        assertThat(trend.growth()).isCloseTo(39, within(2.0)); // Over two thirds of 590 s.
     }
 
     @Test
-    void warmingUpAndSomeWildValuesAreNoGrowth() {
+    void warmUpAndOutliersDoNotCountAsGrowth() {
         Random random = new Random(2);
         for (int i = 0; i < COUNT; i++) {
             values[i] = i < 15 ? 10 * i : 150 + random.nextDouble() + (i % 9 == 0 ? 1_000 : 0);

@@ -18,14 +18,14 @@ class FixedScheduleTest {
         "7, 700000000, 100000000000000000",
         "1000000, 1500001, 1500001000"
     })
-    void recordsAreDueAtAnEvenRateWithoutDrift(long rate, long number, long expected) {
+    void scheduleHasAFixedRateWithoutDrift(long rate, long number, long expected) {
         FixedSchedule schedule = new FixedSchedule(0, rate);
 
         assertThat(schedule.dueNs(number)).isEqualTo(expected);
     }
 
     @Test
-    void awaitReturnsWhenItIsDueAndNotBefore() {
+    void awaitDoesNotReturnEarly() {
         FixedSchedule schedule = new FixedSchedule(System.nanoTime(), 500);
 
         for (int number = 0; number < 20; number++) {
@@ -35,14 +35,14 @@ class FixedScheduleTest {
     }
 
     @Test
-    void scheduleGoesOnAfterAStallAsIfThereHadBeenNone() {
+    void stallDoesNotShiftTheSchedule() {
         FixedSchedule schedule = new FixedSchedule(System.nanoTime() - 10_000_000_000L, 100);
 
         assertThat(schedule.await(999)).isEqualTo(schedule.startNs() + 9_990_000_000L);
     }
 
     @Test
-    void noRateIsNone() {
+    void zeroRateIsRejected() {
         assertThatThrownBy(() -> new FixedSchedule(0, 0)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -24,7 +24,7 @@ class LatencyRecorderTest {
     }
 
     @Test
-    void whatIsRecordedAfterItWasReadCountsToo() {
+    void valuesRecordedAfterAReadAreIncluded() {
         latencies.record(MS);
         assertThat(latencies.count()).isOne();
         latencies.record(2 * MS);
@@ -35,7 +35,7 @@ class LatencyRecorderTest {
     }
 
     @Test
-    void timesOutOfRangeCountAsTheNearest() {
+    void outOfRangeValuesAreClamped() {
         latencies.record(-5);
         latencies.record(Long.MAX_VALUE);
 
@@ -44,7 +44,7 @@ class LatencyRecorderTest {
     }
 
     @Test
-    void lineHasThePercentilesUnderTheirNames() {
+    void resultLineContainsThePercentiles() {
         latencies.record(3 * MS);
         ResultLine line = new ResultLine("w");
 

@@ -19,7 +19,7 @@ class LiveDirectoryTest {
     Path directory;
 
     @Test
-    void filesThatGoWhileItLooksAreLeftOut() throws Exception {
+    void concurrentlyDeletedFilesAreSkipped() throws Exception {
         Files.write(directory.resolve("stays"), new byte[10]);
         Thread broker = new Thread(this::makeAndDelete);
         broker.start();
@@ -31,7 +31,7 @@ class LiveDirectoryTest {
         assertThat(LiveDirectory.files(directory)).containsOnlyKeys(directory.resolve("stays"));
     }
 
-    /** Up to 20 topics with a file of one byte each, over and over. */
+    /** Repeatedly creates and deletes up to 20 topic directories with a one-byte file each. */
     private void makeAndDelete() {
         try {
             for (int round = 0; round < ROUNDS; round++) {
@@ -51,7 +51,7 @@ class LiveDirectoryTest {
     }
 
     @Test
-    void directoryThatIsNotThereIsAnError() {
+    void missingDirectoryIsAnError() {
         assertThatThrownBy(() -> LiveDirectory.files(directory.resolve("none")))
                 .isInstanceOf(NoSuchFileException.class);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LoadTopicsTest {
 
     @Test
-    void lastTopicHasWhatIsLeft() {
+    void lastTopicHasTheRemainder() {
         LoadTopics topics = new LoadTopics("t", 2_500, 1_000, 1);
 
         assertThat(topics.topics()).isEqualTo(3);
@@ -21,7 +21,7 @@ class LoadTopicsTest {
     }
 
     @Test
-    void oneTopicMayHaveAllAndEachMayHaveOne() {
+    void supportsOneTopicAndSinglePartitionTopics() {
         assertThat(new LoadTopics("t", 7, 7, 1).topics()).isOne();
         assertThat(new LoadTopics("t", 7, 1, 1).topics()).isEqualTo(7);
         assertThat(new LoadTopics("t", 7, 1, 1).partitionsOf(6)).isOne();

@@ -10,7 +10,7 @@ class ReceivedSequencesTest {
     private final ReceivedSequences check = new ReceivedSequences();
 
     @Test
-    void anyOrderBetweenPartitionsIsGood() {
+    void orderAcrossPartitionsDoesNotMatter() {
         for (int partition = 99; partition >= 0; partition--) {
             for (long sequence = partition; sequence < 1_000; sequence += 100) {
                 check.onRecord(partition % 2 == 0 ? "a" : "b", partition, sequence);
@@ -24,13 +24,13 @@ class ReceivedSequencesTest {
     @ParameterizedTest
     @CsvSource({
         "one is missing, 0 1 3, 4, 3 records read of 4",
-        "one came twice, 0 1 1 2, 3, 1 records repeated",
-        "one came back later, 0 1 2 0, 3, 1 records repeated",
-        "two changed places, 0 2 1, 3, 1 records repeated",
-        "one is another, 0 1 5, 3, other records",
+        "one is duplicated, 0 1 1 2, 3, 1 records repeated",
+        "one is repeated later, 0 1 2 0, 3, 1 records repeated",
+        "two are swapped, 0 2 1, 3, 1 records repeated",
+        "one is replaced, 0 1 5, 3, differ from those sent",
         "one too many, 0 1 2 3, 3, 4 records read of 3"
     })
-    void oneWrongRecordIsNoticed(String what, String sequences, long sent, String problem) {
+    void singleWrongRecordIsDetected(String what, String sequences, long sent, String problem) {
         for (String sequence : sequences.split(" ", -1)) {
             check.onRecord("t", 3, Long.parseLong(sequence));
         }
@@ -39,7 +39,7 @@ class ReceivedSequencesTest {
     }
 
     @Test
-    void nothingOfNothingIsGood() {
+    void emptyRunPasses() {
         assertThat(check.problem(0)).isEmpty();
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResultLineTest {
 
     @Test
-    void whatIsPutIsReadBackInItsOrder() {
+    void fieldsRoundTripInOrder() {
         String text = new ResultLine("produce")
                 .put("client", "a \"b\" \\ \n")
                 .put("records", 12L)
@@ -50,26 +50,26 @@ class ResultLineTest {
         "1e-15, 0.000000000000",
         "Infinity, null"
     })
-    void numbersHaveFourDigitsAtLeast(double value, String text) {
+    void numbersHaveAtLeastFourSignificantDigits(double value, String text) {
         assertThat(new ResultLine("w").put("x", value).text()).endsWith("\"x\":" + text + "}");
     }
 
     @Test
-    void textsComeBackWhateverIsInThem() {
+    void stringsWithSpecialCharactersRoundTrip() {
         String text = "two\nlines\r\t \"quoted\" back\\slash \u0001 \u00fc \ud83d\ude00";
 
         assertThat(JsonLine.parse(new ResultLine("w").put("x", text).text())).containsEntry("x", text);
     }
 
     @Test
-    void memberThatIsThereKeepsItsPlace() {
+    void overwrittenFieldKeepsItsPosition() {
         ResultLine line = new ResultLine("w").put("a", 1).put("b", 2).put("a", 3);
 
         assertThat(line.text()).endsWith("\"a\":3,\"b\":2}");
     }
 
     @Test
-    void otherToolsLinesAreReadToo() {
+    void parsesLinesOfOtherTools() {
         assertThat(JsonLine.parse(" {\"a\": [1, \"x\", null, true], \"b\" : -1.5e3 }"))
                 .containsEntry("a", Arrays.asList(1L, "x", null, true))
                 .containsEntry("b", -1500.0);
@@ -78,7 +78,7 @@ class ResultLineTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "{", "[1]", "{'a':}", "{'a':1", "{'a':1}}", "{'a':tru}", "{'a':1-2}", "{'a':[1}", "{a:1}"})
-    void damagedLinesAreRefused(String line) {
+    void malformedLinesAreRejected(String line) {
         assertThatThrownBy(() -> JsonLine.parse(line.replace('\'', '"'))).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -19,7 +19,7 @@ class SecurityOptionsTest {
     }
 
     @Test
-    void brokersComeFromTheOptionOrElseFromTheFile(@TempDir Path directory) throws IOException {
+    void bootstrapOptionOverridesTheFile(@TempDir Path directory) throws IOException {
         String file = Files.writeString(directory.resolve("client"), "bootstrap.servers=SSL://a:1, b:2\n")
                 .toString();
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class UsageWindowTest {
 
     @Test
-    void figuresArePerGigabyteAndRecord() {
+    void usageIsNormalizedPerGigabyteAndRecord() {
         UsageWindow.Usage usage = new UsageWindow.Usage(10, 4, 2, 7, 1_000_000, 30);
         ResultLine line = new ResultLine("w");
 
@@ -30,7 +30,7 @@ class UsageWindowTest {
     }
 
     @Test
-    void whatThisProcessAllocatesIsSeen() {
+    void allocationsOfThisProcessAreMeasured() {
         UsageWindow window = UsageWindow.start(List.of());
         byte[][] kept = new byte[100][];
         for (int i = 0; i < kept.length; i++) {
@@ -46,7 +46,7 @@ class UsageWindowTest {
     }
 
     @Test
-    void cpuOfThisProcessIsThatOfItsPid() {
+    void cpuTimeIsReadByPid() {
         assertThat(NodeProcessFigures.cpuMs(ProcessHandle.current().pid())).isPositive();
         assertThat(NodeProcessFigures.cpuSeconds(List.of(Long.MAX_VALUE))).isZero();
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a shell in the place of a node. */
+/** Uses a shell script in place of a node. */
 @Timeout(30)
 class NodeProcessTest {
     private static final Duration SOON = Duration.ofSeconds(10);
@@ -25,7 +25,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void eachLaunchBecomesReadyByItsOwnOutput() throws Exception {
+    void readinessIgnoresTheOutputOfEarlierLaunches() throws Exception {
         NodeProcess node = node("[ -e \"$0\" ] || echo I am $WORD; exec sleep 60");
         try {
             node.launch(List.of());
@@ -45,7 +45,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void endThatNobodyAskedForIsToldOnce() throws Exception {
+    void unexpectedExitIsReportedOnce() throws Exception {
         NodeProcess node = node("exit 3");
         node.launch(List.of());
 
@@ -56,7 +56,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void pausedNodeIsTerminatedToo() throws Exception {
+    void pausedNodeCanBeTerminated() throws Exception {
         NodeProcess node = node("echo I am ready; exec sleep 60");
         node.launch(List.of());
         assertThat(node.awaitReady(SOON)).isTrue();
@@ -69,7 +69,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void whoIgnoresSigtermIsKilled() throws Exception {
+    void nodeThatIgnoresSigtermIsKilled() throws Exception {
         NodeProcess node = node("trap '' TERM; echo I am ready; while true; do sleep 0.1; done");
         node.launch(List.of());
         assertThat(node.awaitReady(SOON)).isTrue();

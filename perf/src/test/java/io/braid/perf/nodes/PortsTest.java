@@ -17,7 +17,7 @@ class PortsTest {
     }
 
     @Test
-    void freePortsBeginWhereThePropertySays() throws IOException {
+    void systemPropertySetsTheBasePort() throws IOException {
         int base = Ports.free(3).base();
         System.setProperty("braid.ports", Integer.toString(base));
 
@@ -26,7 +26,7 @@ class PortsTest {
     }
 
     @Test
-    void takenPortIsSaid() throws IOException {
+    void portInUseIsReported() throws IOException {
         Ports ports = Ports.free(3);
         System.setProperty("braid.ports", Integer.toString(ports.base()));
         try (ServerSocket taken = new ServerSocket(ports.of(3, Ports.ADMIN), 1, InetAddress.getLoopbackAddress())) {

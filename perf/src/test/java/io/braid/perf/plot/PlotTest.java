@@ -22,7 +22,7 @@ class PlotTest {
     }
 
     @Test
-    void aLogarithmicAxisEndsAtPowersOfTen() {
+    void logarithmicAxisEndsAtPowersOfTen() {
         assertThat(plot(20, 350).yFloor()).isEqualTo(10);
         assertThat(plot(20, 350).yCeiling()).isEqualTo(1000);
         assertThat(plot(0.25).yFloor()).isEqualTo(0.1);
@@ -30,14 +30,14 @@ class PlotTest {
     }
 
     @Test
-    void barsStandOnThePowerOfTenBelowTheLeast() {
+    void barsStartAtThePowerOfTenBelowTheMinimum() {
         assertThat(bars(630.0, null, 10_500.0).floor()).isEqualTo(100);
         assertThat(bars(100.0).floor()).isEqualTo(10);
         assertThat(bars(0.27).floor()).isEqualTo(0.1);
     }
 
     @Test
-    void aSeriesHasAValueForEachCategory() {
+    void seriesRequiresOneValuePerCategory() {
         assertThatThrownBy(() -> new BarPlot(
                         "b", "b", List.of("one"), "y", false, List.of(new BarPlot.Series("s", List.of(1.0, 2.0)))))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Records the JVM of the test itself, from outside. */
+/** Profiles the test's own JVM through jcmd. */
 class ProfileCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -24,7 +24,7 @@ class ProfileCommandTest {
     }
 
     @Test
-    void whatAProcessDoesIsPrinted() throws InterruptedException {
+    void printsTheProfileOfARunningProcess() throws InterruptedException {
         AtomicBoolean goOn = new AtomicBoolean(true);
         Thread busy = new Thread(() -> spin(goOn), "busy-7");
         busy.start();
@@ -59,15 +59,15 @@ class ProfileCommandTest {
     }
 
     @Test
-    void aProcessThatIsNoneIsSaidInASentence() {
+    void missingProcessIsReportedWithoutAStackTrace() {
         assertThat(run("--pid", Long.toString(Long.MAX_VALUE / 2), "--seconds", "1"))
                 .isOne();
-        assertThat(err.toString()).contains("cannot be asked");
+        assertThat(err.toString()).contains("cannot attach");
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void oneOfPidAndNodeIsNeeded() {
+    void requiresEitherPidOrNode() {
         assertThat(run()).isEqualTo(2);
         assertThat(run("--pid", "1", "--node", "9092")).isEqualTo(2);
     }

@@ -30,7 +30,7 @@ class ProfileTest {
     }
 
     @Test
-    void aSiteNamesTheMethodOfOursThatCalled() {
+    void callSiteIncludesTheNearestBraidCaller() {
         assertThat(new Stack(List.of("java.A.a", "java.B.b", "io.braid.C.c", "io.braid.D.d")).site())
                 .isEqualTo("java.A.a < io.braid.C.c");
         assertThat(new Stack(List.of("io.braid.C.c", "io.braid.D.d")).site()).isEqualTo("io.braid.C.c");
@@ -39,7 +39,7 @@ class ProfileTest {
     }
 
     @Test
-    void theLineHasAFigureForEachName() {
+    void resultLineHasOneValuePerName() {
         profile.allocated("byte[]", 3_000_000, new Stack(List.of("io.braid.A.a")));
         profile.allocated("Object", 1_000_000, new Stack(List.of("io.braid.B.b")));
         profile.waitedForLock("Lock", 2_000_000, new Stack(List.of("java.L.lock", "io.braid.C.c")));
@@ -67,7 +67,7 @@ class ProfileTest {
     }
 
     @Test
-    void theProcessThatListensIsFoundByItsSocket() {
+    void listeningProcessIsFoundByItsSocket() {
         List<String> table = List.of(
                 "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode",
                 "   0: 0100007F:2382 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4711 1 0",

@@ -39,14 +39,14 @@ class ComparisonTest {
     }
 
     @Test
-    void rangesThatOverlapAreNoDifference() {
+    void overlappingRangesAreNoDifference() {
         assertThat(compare("mbPerS", runs("braid", "mbPerS", 100, 160), runs("kafka", "mbPerS", 90, 110))
                         .verdict())
                 .isEqualTo(Verdict.NO_DIFFERENCE);
     }
 
     @Test
-    void mediansWithinATwentiethAreNoDifference() {
+    void mediansWithinFivePercentAreNoDifference() {
         assertThat(compare("mbPerS", runs("braid", "mbPerS", 104), runs("kafka", "mbPerS", 100))
                         .verdict())
                 .isEqualTo(Verdict.NO_DIFFERENCE);
@@ -56,14 +56,14 @@ class ComparisonTest {
     }
 
     @Test
-    void aMissingSideIsUnknown() {
+    void missingSideIsUnknown() {
         Comparison one = compare("mbPerS", runs("braid", "mbPerS", 100), List.of());
         assertThat(one.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(one.ratioText()).isEmpty();
     }
 
     @Test
-    void whatNobodyMeasuredIsNoRow() {
+    void unmeasuredMetricHasNoRow() {
         assertThat(Comparison.of(runs("braid", "another", 1), Side.BRAID::is, Side.KAFKA::is))
                 .isEmpty();
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** A small run with every kind of line, as a page. */
+/** Renders a small run that contains every kind of result line. */
 class ReportTest {
     private static final Path LINES = Path.of("src/test/resources/report/raw.jsonl");
     private static final Path GOLDEN = Path.of("src/test/resources/report/page.md");
@@ -25,9 +25,9 @@ class ReportTest {
         return new CommandLine(new ReportCommand()).execute(arguments);
     }
 
-    /** {@code -Dbraid.docs.update=true} writes the golden page anew. */
+    /** Run with {@code -Dbraid.docs.update=true} to regenerate the golden page. */
     @Test
-    void thePageOfASmallRunIsTheGoldenOne() throws IOException {
+    void pageMatchesTheGoldenFile() throws IOException {
         assertThat(report(LINES.toString(), "--out", directory.toString())).isZero();
         String page = Files.readString(directory.resolve("README.md"));
         if (Boolean.getBoolean("braid.docs.update")) {
@@ -37,7 +37,7 @@ class ReportTest {
     }
 
     @Test
-    void picturesAreDrawnWithoutADisplay() throws IOException {
+    void chartsAreRenderedWithoutADisplay() throws IOException {
         assertThat(report(LINES.toString(), "--out", directory.toString())).isZero();
         for (String name : List.of("throughput", "memory", "restart", "latency-end-to-end", "failover")) {
             String svg = Files.readString(directory.resolve(name + ".svg"));
@@ -47,13 +47,13 @@ class ReportTest {
                             .map(i -> png.getRGB(i % png.getWidth(), i / png.getWidth()))
                             .distinct()
                             .count())
-                    .as("colours of %s", name)
+                    .as("colors of %s", name)
                     .isGreaterThan(10);
         }
     }
 
     @Test
-    void aPageElsewhereLinksToThePictures() throws IOException {
+    void pageInAnotherDirectoryLinksToTheCharts() throws IOException {
         Path page = directory.resolve("benchmarks.md");
         Path out = directory.resolve("benchmarks/2026-01-02");
         assertThat(report(LINES.toString(), "--out", out.toString(), "--page", page.toString()))
@@ -63,7 +63,7 @@ class ReportTest {
     }
 
     @Test
-    void linesWithoutFiguresAreRefused() throws IOException {
+    void inputWithoutMeasurementsIsRejected() throws IOException {
         Path empty = Files.writeString(directory.resolve("raw.jsonl"), "{\"workload\":\"machine\",\"cores\":2}\n");
         assertThat(report(empty.toString(), "--out", directory.resolve("out").toString()))
                 .isEqualTo(1);
@@ -71,7 +71,7 @@ class ReportTest {
     }
 
     @Test
-    void aLineThatIsNoJsonIsNamed() throws IOException {
+    void invalidJsonIsReportedWithItsLineNumber() throws IOException {
         Path broken = Files.writeString(directory.resolve("raw.jsonl"), "{\"workload\":\"machine\"}\n{\"work");
         assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> Result.read(broken)))
                 .isInstanceOf(IOException.class)

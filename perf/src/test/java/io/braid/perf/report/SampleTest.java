@@ -12,17 +12,17 @@ class SampleTest {
     }
 
     @Test
-    void theMedianOfAnOddNumberIsTheOneInTheMiddle() {
+    void medianOfAnOddCountIsTheMiddleValue() {
         assertThat(of(9.0, 1.0, 5.0)).isEqualTo(new Sample(5, 1, 9, 3));
     }
 
     @Test
-    void theMedianOfAnEvenNumberIsTheMeanOfTheTwoInTheMiddle() {
+    void medianOfAnEvenCountIsTheMeanOfTheMiddleValues() {
         assertThat(of(1.0, 8.0, 2.0, 4.0).median()).isEqualTo(3);
     }
 
     @Test
-    void nothingHasNoMedian() {
+    void emptyInputHasNoSample() {
         assertThat(Sample.of(List.of())).isEmpty();
     }
 
@@ -34,7 +34,7 @@ class SampleTest {
     }
 
     @Test
-    void numbersKeepTheDigitsThatMeanSomething() {
+    void numbersKeepThreeSignificantDigits() {
         assertThat(List.of(1_234_567.0, 723.4, 72.34, 7.234, 0.7234, 0.0, 19_850.0).stream()
                         .map(Sample::number))
                 .containsExactly("1,234,567", "723", "72.3", "7.23", "0.723", "0", "19,850");

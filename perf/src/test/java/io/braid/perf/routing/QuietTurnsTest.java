@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class QuietTurnsTest {
     @Test
-    void takesTheMedianOfEachFigureForItself() {
+    void medianIsComputedPerMetric() {
         Quiet slow = new Quiet(9, 90, 400, 10);
         Quiet usual = new Quiet(2, 30, 300, 60);
         Quiet fast = new Quiet(1, 40, 200, 50);

@@ -22,7 +22,7 @@ class RoutingComparisonTest {
     @TempDir
     private Path directory;
 
-    /** Records of partition 0 take 2 ms, those of partition 1 as many as they are late: 40 ms from 1,000 to 1,100. */
+    /** Partition 0 has a latency of 2 ms. Partition 1 has a latency of 40 ms between 1,000 and 1,100 ms. */
     private static final class Two implements Latencies {
         @Override
         public double[] ascendingMs() {
@@ -41,7 +41,7 @@ class RoutingComparisonTest {
     }
 
     @Test
-    void staleIsTheTimeFromTheApplyToTheTableAndExtraTheTimeAboveTheMedian() {
+    void computesStalenessAndAddedLatencyPerChange() {
         EpochArrivalTimes arrivals = new EpochArrivalTimes("t", 2);
         arrivals.see(0, 5, 1_010);
         arrivals.see(1, 8, 1_030);
@@ -71,7 +71,7 @@ class RoutingComparisonTest {
     }
 
     @Test
-    void aChangeThatTheWatchNeverToldOfIsNotGood() {
+    void changeMissedByTheWatchFailsTheRun() {
         List<LeaderChange> changes = List.of(new LeaderChange(0, 5, 2, 1_000));
         EpochArrivalTimes arrivals = new EpochArrivalTimes("t", 2);
         arrivals.see(0, 4, 900);
@@ -79,15 +79,15 @@ class RoutingComparisonTest {
         assertThat(new RoutingComparison(RoutingMode.WATCH, changes, arrivals, new Two(), 500, 0).good())
                 .isFalse();
         assertThat(new RoutingComparison(RoutingMode.ERROR, changes, arrivals, new Two(), 500, 0).good())
-                .as("which promises nothing")
+                .as("only the watch guarantees to see every change")
                 .isTrue();
         assertThat(new RoutingComparison(RoutingMode.WATCH, List.of(), arrivals, new Two(), 500, 0).good())
-                .as("nothing was compared")
+                .as("no leader changed")
                 .isFalse();
     }
 
     @Test
-    void percentilesAreValuesThatWereThere() {
+    void percentilesUseTheNearestRank() {
         double[] values = {1, 2, 3, 4};
 
         assertThat(RoutingComparison.percentile(values, 50)).isEqualTo(2);
@@ -97,7 +97,7 @@ class RoutingComparisonTest {
     }
 
     @Test
-    void theFirstBrokerThatAppliedALeaderSetsTheTime() throws IOException {
+    void earliestBrokerDeterminesTheChangeTime() throws IOException {
         String line = "time=%s level=INFO thread=braid-shard-0 logger=ShardHost event=shard_role shard=%d role=%s"
                 + " leader=%d epoch=%d in_sync=[1, 2] end=3 committed=3%n";
         Path one = directory.resolve("one");
@@ -113,7 +113,7 @@ class RoutingComparisonTest {
     }
 
     @Test
-    void aTableIsSeenWhenItShowsALaterEpochWithALeader() {
+    void changeIsSeenWhenTheTableShowsALaterEpochWithALeader() {
         EpochArrivalTimes arrivals = new EpochArrivalTimes("t", 2);
         PlacedTopic topic = new PlacedTopic("t", new Uuid(1, 2), 2, List.of(new PlacedTopic.Rule(0, 0, 0, 1, 2)));
         List<BrokerNode> brokers = List.of(new BrokerNode(1, "h", 1, ""));

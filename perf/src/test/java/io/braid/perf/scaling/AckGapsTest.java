@@ -10,7 +10,7 @@ class AckGapsTest {
     private final AckGaps gaps = new AckGaps(2);
 
     @Test
-    void aGapThatBeganBeforeTheKillCountsFromItsBeginning() {
+    void gapThatStartedBeforeTheKillCountsInFull() {
         gaps.onAck(0, 10 * MS);
         gaps.countFrom(15 * MS);
         gaps.onAck(0, 40 * MS);
@@ -19,7 +19,7 @@ class AckGapsTest {
     }
 
     @Test
-    void gapsThatEndedBeforeDoNotCount() {
+    void gapsThatEndedBeforeTheKillAreIgnored() {
         gaps.onAck(0, 0);
         gaps.onAck(0, 900 * MS);
         gaps.countFrom(901 * MS);
@@ -35,7 +35,7 @@ class AckGapsTest {
     }
 
     @Test
-    void timesBelowZeroAreTimesToo() {
+    void negativeNanoTimesAreSupported() {
         gaps.onAck(0, -20 * MS);
         gaps.countFrom(-15 * MS);
         gaps.onAck(0, 5 * MS);
@@ -43,7 +43,7 @@ class AckGapsTest {
     }
 
     @Test
-    void acknowledgementsAreCounted() {
+    void acknowledgmentsAreCounted() {
         gaps.onAck(0, 1);
         gaps.onAck(1, 2);
         assertThat(gaps.acknowledged()).isEqualTo(2);

@@ -11,7 +11,7 @@ class FirstWritesTest {
     private final FirstWrites writes = new FirstWrites(2);
 
     @Test
-    void theLastPartitionToGetItsFirstWriteCounts() {
+    void slowestPartitionDeterminesTheRecoveryTime() {
         writes.onAck(1, 5 * MS);
         writes.begin();
         writes.onAck(0, 20 * MS);
@@ -24,7 +24,7 @@ class FirstWritesTest {
     }
 
     @Test
-    void nodesThatDieTogetherStandSideBySide() {
+    void victimsAreConsecutiveNodes() {
         assertThat(FailoverRun.victims(2, 3, 1)).isEqualTo(List.of(2));
         assertThat(FailoverRun.victims(3, 3, 2)).isEqualTo(List.of(3, 1));
     }

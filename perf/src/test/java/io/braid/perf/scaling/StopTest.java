@@ -13,29 +13,29 @@ class StopTest {
     }
 
     @Test
-    void descriptorsThatRanOutAreNamedWithTheirLimit() {
+    void exhaustedDescriptorsAreReportedWithTheirLimit() {
         Stop stop = stop(
                 "org.apache.kafka.common.errors.TimeoutException: timed out",
                 1,
                 "INFO fine",
                 "ERROR java.io.IOException: Too many open files (kafka.log)");
         assertThat(stop.reason())
-                .isEqualTo("too many open files: 19,998 descriptors were open of the 20,000 that ulimit -Hn allows"
-                        + " (and 39,900 maps of vm.max_map_count 65,530). creating partitions failed:"
-                        + " org.apache.kafka.common.errors.TimeoutException: timed out; the process had ended"
-                        + " with status 1");
+                .isEqualTo("too many open files: 19,998 descriptors were open of the 20,000 that ulimit -Hn allows (and"
+                        + " 39,900 maps of vm.max_map_count 65,530). creating partitions failed:"
+                        + " org.apache.kafka.common.errors.TimeoutException: timed out; the process exited with status"
+                        + " 1");
         assertThat(stop.logLines()).containsExactly("ERROR java.io.IOException: Too many open files (kafka.log)");
     }
 
     @Test
-    void mapsThatRanOutAreNamedThoughTheJvmCallsThatMemory() {
+    void exhaustedMapsAreDistinguishedFromAFullHeap() {
         assertThat(stop("x", -1, "java.lang.OutOfMemoryError: Map failed").reason())
                 .startsWith("too many memory maps: 39,900 of vm.max_map_count 65,530")
-                .endsWith("; the process still ran");
+                .endsWith("; the process was still running");
     }
 
     @Test
-    void aFullHeapAndAFullDiskAreTold() {
+    void fullHeapAndFullDiskAreReported() {
         assertThat(stop("x", 3, "java.lang.OutOfMemoryError: Java heap space").reason())
                 .startsWith("the heap was full.");
         assertThat(stop("x", 3, "IOException: No space left on device").reason())
@@ -43,9 +43,10 @@ class StopTest {
     }
 
     @Test
-    void aRefusalOfTheControllerIsTold() {
+    void controllerRejectionIsReported() {
         assertThat(stop("PolicyViolationException: excessively large", -1).reason())
-                .startsWith("the controller refused. creating partitions failed: PolicyViolationException");
+                .startsWith(
+                        "the controller rejected the request. creating partitions failed: PolicyViolationException");
     }
 
     @Test
@@ -55,7 +56,7 @@ class StopTest {
     }
 
     @Test
-    void theLimitOfDescriptorsIsReadFromProc() {
+    void descriptorLimitIsParsedFromProc() {
         assertThat(NodeLimits.openFiles("Limit  Soft Limit Hard Limit Units\nMax open files            20000"
                         + "                20000                files\n"))
                 .isEqualTo(20_000);

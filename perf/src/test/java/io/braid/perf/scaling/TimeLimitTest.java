@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Timeout;
 class TimeLimitTest {
 
     @Test
-    void aStepGivesWhatItMade() throws Exception {
+    void stepReturnsItsResult() throws Exception {
         try (TimeLimit limit = new TimeLimit(10, () -> false)) {
             assertThat(limit.within("adding", () -> 1 + 1)).isEqualTo(2);
         }
     }
 
     @Test
-    void whatAStepThrowsIsSaidWithoutItsWrappers() {
+    void stepFailureIsUnwrapped() {
         try (TimeLimit limit = new TimeLimit(10, () -> false)) {
             assertThatThrownBy(() -> limit.within("reading", () -> {
                         throw new ExecutionException(new IOException("no answer"));
@@ -33,23 +33,23 @@ class TimeLimitTest {
     }
 
     @Test
-    void aStepThatTakesTooLongIsInterrupted() throws Exception {
+    void slowStepIsInterrupted() throws Exception {
         CountDownLatch interrupted = new CountDownLatch(1);
         try (TimeLimit limit = new TimeLimit(0, () -> false)) {
             assertThatThrownBy(() -> limit.within("waiting", () -> waitFor(interrupted)))
                     .isInstanceOf(StepFailed.class)
-                    .hasMessageContaining("longer than the limit");
+                    .hasMessageContaining("timed out after");
             assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     @Test
-    void aStepEndsWhenANodeDied() throws Exception {
+    void stepIsAbortedWhenANodeExits() throws Exception {
         CountDownLatch interrupted = new CountDownLatch(1);
         try (TimeLimit limit = new TimeLimit(600, () -> true)) {
             assertThatThrownBy(() -> limit.within("waiting", () -> waitFor(interrupted)))
                     .isInstanceOf(StepFailed.class)
-                    .hasMessage("the node ended meanwhile");
+                    .hasMessage("a node exited unexpectedly");
             assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
         }
     }
