@@ -3,7 +3,7 @@ package io.braid.broker.coordinator;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
-/** An answer and where it goes. Immutable. */
+/** A response and its destination, held until the records that it depends on are committed. Immutable. */
 public final class Answer<R> {
     private final Reply<R> to;
     private final R answer;
@@ -23,7 +23,7 @@ public final class Answer<R> {
         return new Answer<>(to, null, error);
     }
 
-    /** Sends it, once what it rests on is committed. */
+    /** Sends the response. Call this only after the records that it depends on are committed. */
     public void send() {
         if (error == Errors.NONE) {
             to.send(answer);
@@ -32,7 +32,7 @@ public final class Answer<R> {
         }
     }
 
-    /** Sends {@code why} in its place: what it rests on was not committed. */
+    /** Sends the error {@code why} instead, because the records that the response depends on were not committed. */
     public void fail(Errors why) {
         to.fail(why);
     }

@@ -9,9 +9,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Collects records for the log, as batches of a bounded size. Owned by the partition's thread. */
+/** Collects records into batches of bounded size. Owned by the partition's thread. */
 final class BatchBuilder<R> {
-    /** A batch that has grown to this is closed; a single record may be larger. */
+    /** A batch is closed when it reaches this size; a single record may be larger. */
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private static final int FIRST_BYTES = 1024;
@@ -49,7 +49,7 @@ final class BatchBuilder<R> {
         }
     }
 
-    /** The batches in order; the builder is empty afterwards. */
+    /** Returns the batches in order and empties the builder. */
     List<ByteBuffer> take() {
         close();
         List<ByteBuffer> taken = List.copyOf(full);

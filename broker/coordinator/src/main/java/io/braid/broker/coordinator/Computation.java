@@ -1,8 +1,8 @@
 package io.braid.broker.coordinator;
 
-/** Work that is too long for the thread that owns a core, on immutable data. Run elsewhere, once. */
+/** A task on immutable data that is too slow for the core's thread. It runs once, on a background thread. */
 @FunctionalInterface
 public interface Computation<Q> {
-    /** Any thread. The result goes back to the core that asked for it, to be decided like a request of a client. */
+    /** Runs on any thread. The result returns to the core, which processes it like a client request. */
     Q compute();
 }

@@ -4,9 +4,9 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The broker that coordinates a group or a transactional id, as a listener's clients reach it. Immutable.
+ * The coordinator of a group or transactional id, with its address on the client's listener. Immutable.
  *
- * @param error NONE, or why there is none now
+ * @param error NONE, or the reason why no coordinator is available
  * @param nodeId -1 after an error
  */
 public record Coordinator(Errors error, int nodeId, String host, int port) {

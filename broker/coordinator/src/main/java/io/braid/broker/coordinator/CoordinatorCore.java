@@ -5,34 +5,34 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What decides on one partition of an internal topic: pure, single-threaded, deterministic.
+ * The state machine for one partition of an internal topic: pure, single-threaded and deterministic.
  *
- * <p>{@link #apply} rebuilds it from the log, {@link #onLoaded} starts its clocks, {@link #decide} and {@link #tick} run it. A decision's
- * records are applied when it is returned; if they cannot be appended, the core is thrown away and a new one loaded. Owned by the
- * partition's thread. Times are in ms since 1970.
+ * <p>{@link #apply} rebuilds the state from the log, {@link #onLoaded} starts the timers, and {@link #decide} and
+ * {@link #tick} drive it. A decision's records are already applied when it is returned; if the append fails, the core
+ * is discarded and a new one is loaded. Owned by the partition's thread. Times are in epoch milliseconds.
  *
- * @param <R> its records
- * @param <Q> its requests
+ * @param <R> the record type
+ * @param <Q> the request type
  */
 public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
-    /** Applies a record of the log. */
+    /** Replays a record from the log. */
     void apply(R record);
 
-    /** The log is applied to its end. */
+    /** Called after the entire log has been replayed. */
     void onLoaded(long nowMs);
 
-    /** Leadership is lost, or the state is not to be trusted: answers everyone who waits. */
+    /** Fails all waiting requests because leadership was lost or the state can no longer be trusted. */
     List<Answer<?>> onUnload(Errors error);
 
-    /** Decides a request of a client, or the result of a computation. */
+    /** Processes a client request or the result of a computation. */
     Decision<R, Q> decide(Q request, ClusterImage image, long nowMs);
 
-    /** Does what is due. */
+    /** Processes expired deadlines. */
     Decision<R, Q> tick(ClusterImage image, long nowMs);
 
-    /** When {@link #tick} has something to do; perhaps earlier than that, never later. */
+    /** Returns when {@link #tick} must run next. The result may be early, but is never late. */
     long nextDeadlineMs();
 
-    /** The state that outlives a restart. */
+    /** Returns the persistent state. */
     CoordinatorState<R> state();
 }

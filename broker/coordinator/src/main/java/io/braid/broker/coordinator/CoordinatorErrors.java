@@ -2,11 +2,11 @@ package io.braid.broker.coordinator;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** What clients are told when the log of a coordinator fails. */
+/** Maps failures of a coordinator's log to client errors. */
 final class CoordinatorErrors {
     private CoordinatorErrors() {}
 
-    /** The answer to whoever waited for an append that failed, as in Kafka. */
+    /** Returns the error for requests that were waiting for a failed append, as Kafka does. */
     static Errors ofAppend(Errors error) {
         return switch (error) {
             case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;

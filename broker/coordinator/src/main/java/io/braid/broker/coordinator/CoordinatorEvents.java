@@ -1,11 +1,11 @@
 package io.braid.broker.coordinator;
 
-/** Told of what is measured of any coordinator. Thread-safe. */
+/** Receives the metrics events that all coordinators have in common. Thread-safe. */
 @FunctionalInterface
 public interface CoordinatorEvents {
-    /** A partition's state was loaded. */
+    /** Called after a partition's state has been loaded. */
     void loaded(long records, long millis);
 
-    /** The core threw, which it never should; a new one is loaded. */
+    /** Called when the core throws an exception, which is a bug. The partition then loads a new core. */
     default void failed(RuntimeException why) {}
 }

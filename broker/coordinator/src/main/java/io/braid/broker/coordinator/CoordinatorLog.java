@@ -5,46 +5,53 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The partitions of an internal topic as a coordinator needs them of the shards. Each partition has one owning
- * thread, on which everything that is said of it runs in order.
+ * A coordinator's access to the partitions of its internal topic. Each partition has one owner thread, which runs all
+ * its tasks and callbacks in order.
  */
 public interface CoordinatorLog {
     /**
-     * Runs a task on the partition's thread, with the time in ms; false when there is no such thread here or its queue is
-     * full: then the task does not run. Any thread.
+     * Runs a task on the partition's thread, passing the time in milliseconds. Returns false, without running the task,
+     * if the thread is not on this broker or its queue is full. Callable from any thread.
      */
     boolean run(int partition, LongConsumer task);
 
-    /** Runs a task there in any case, also when the partition has left this broker. Any thread; may block while the queue is full. */
+    /**
+     * Runs a task on the partition's thread even if the partition has left this broker. Callable from any thread; may
+     * block while the queue is full.
+     */
     void runSurely(int partition, LongConsumer task);
 
     /**
-     * Appends a record batch; {@code done} hears on the partition's thread that it is committed, or why not. Batches are
-     * appended and answered in order. The partition's thread.
+     * Appends a record batch and calls {@code done} on the partition's thread when it commits or fails. Batches are
+     * appended and completed in order. Must be called on the partition's thread.
      */
     void append(int partition, ByteBuffer batch, Done done);
 
-    /** Hands every record batch of the partition to {@code sink}, on a thread that may wait for a disk. */
+    /** Passes every record batch of the partition to {@code sink}, on a thread that may block on disk I/O. */
     void read(int partition, Sink sink);
 
-    /** Drops everything below {@code offset}, sooner or later. Any thread. */
+    /** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
     void dropBefore(int partition, long offset);
 
-    /** Hears the outcome of an append: the offsets of the batch's first record and of the next one, -1 after an error. */
+    /** Receives the result of an append: the batch's base offset and the next offset, both -1 after an error. */
     @FunctionalInterface
     interface Done {
         void done(Errors error, long baseOffset, long nextOffset);
     }
 
-    /** Takes what a read finds. One call at a time, on any thread. */
+    /** Receives the batches of a read. Calls may come from any thread, but never concurrently. */
     interface Sink {
-        /** Some whole record batches, in order; the buffer is the sink's. False to stop reading. */
+        /**
+         * Receives complete record batches in order and takes ownership of the buffer. Returns false to stop reading.
+         */
         boolean batches(ByteBuffer batches);
 
-        /** Everything was handed over and is committed; the next record gets {@code nextOffset}. */
+        /**
+         * Called after all batches have been delivered and are committed. The next record will get {@code nextOffset}.
+         */
         void end(long logStartOffset, long nextOffset);
 
-        /** Nothing more comes. */
+        /** Called if the read fails. No further calls follow. */
         void failed(Errors error);
     }
 }

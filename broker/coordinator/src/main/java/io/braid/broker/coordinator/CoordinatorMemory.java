@@ -131,7 +131,7 @@ public final class CoordinatorMemory {
         return active.get() > reserveStart();
     }
 
-    /** Returns whether the user may add that much without being charged for it. */
+    /** Returns whether the user may add {@code bytes} without being charged. */
     boolean isFree(String user, long bytes) {
         long used = active.get();
         if (used <= reserveStart() && !shares.isEmpty()) {

@@ -16,23 +16,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A coordinator on one partition of its topic while this broker leads that: loads the core from the log, feeds it, appends what
- * it decides, answers when that is committed.
+ * Runs a coordinator on one partition while this broker leads it: loads the core from the log, passes requests to it,
+ * appends the resulting records, and responds once they are committed.
  *
- * <p>All that came in while the thread was busy goes into one batch. An append that fails throws the core away and loads a
- * new one. Owned by the partition's thread; others come in by the methods that say so.
+ * <p>The records of all requests that arrive while the thread is busy share one batch. After a failed append, the core
+ * is discarded and reloaded. Owned by the partition's thread, except where a method says otherwise.
  *
- * @param <C> the core
- * @param <R> its records
- * @param <Q> its requests
+ * @param <C> the core type
+ * @param <R> the record type
+ * @param <Q> the request type
  */
 public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q extends CoordinatorRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartition.class);
     private static final long RETRY_MS = 500;
     private static final long RETRY_SOON_MS = 50;
-    /** Until a log that cannot be understood is looked at again. */
+    /** The backoff before reloading a log that could not be parsed. */
     private static final long RETRY_FAILED_MS = 30_000;
-    /** A tick that is this late means that heartbeats wait to be read: members get as long again before they expire. */
+    /** A tick this late means that heartbeats may be waiting unread, so member expiry is postponed by the same time. */
     private static final long STALL_MS = 1000;
 
     /** The log is rewritten after the state has lost this much, so that a load does not have to replay the deleted state. */
@@ -48,18 +48,18 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     /**
-     * Something that a core does besides requests and deadlines.
+     * An operation on a core that is neither a request nor a deadline.
      *
-     * @param <C> the core
-     * @param <R> its records
-     * @param <Q> its requests
+     * @param <C> the core type
+     * @param <R> the record type
+     * @param <Q> the request type
      */
     @FunctionalInterface
     public interface Step<C, R, Q> {
         Decision<R, Q> decide(C core, ClusterImage image, long nowMs);
     }
 
-    /** A batch on its way, with the answers that wait for it. */
+    /** A batch in flight and the responses that wait for its commit. */
     private static final class Flight {
         private final List<Answer<?>> answers = new ArrayList<>();
         private boolean beginsSnapshot;
@@ -82,7 +82,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private final ArrayDeque<Flight> flights = new ArrayDeque<>();
 
     private Phase phase = Phase.LOADING;
-    // What was begun under an older number has lost its meaning.
+    // Incremented on every load and unload. Callbacks from an earlier incarnation are ignored.
     private int incarnation;
     private C core;
     private MemoryAccount account;
@@ -94,14 +94,14 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private long lastTickMs;
     private long quietUntilMs;
 
-    // When the partition wants a tick; read by the timer.
+    // The time of the next tick; read by the timer thread.
     private volatile long wakeMs = DeadlineHeap.NEVER;
     private volatile boolean tickAsked;
 
     /**
-     * @param name of the topic, for the log
-     * @param cores makes an empty core
-     * @param background threads for computations
+     * @param name the topic name, for log messages
+     * @param cores creates an empty core
+     * @param background runs computations
      */
     public CoordinatorPartition(
             String name,
@@ -127,26 +127,26 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         this.bound = new LogBound<>();
     }
 
-    // ---- from other threads
+    // ---- calls from other threads
 
-    /** Begins to load. Any thread, once. */
+    /** Starts loading. Call once, from any thread. */
     public void start() {
         log.run(partition, this::load);
     }
 
-    /** Leadership is gone, or the node stops: everyone who waits is answered. Any thread. */
+    /** Fails all waiting requests after leadership is lost or when the node stops. Callable from any thread. */
     public void close() {
         log.runSurely(partition, nowMs -> drop(Errors.NOT_COORDINATOR, Phase.CLOSED));
     }
 
-    /** Has the request decided, or refused. Any thread. */
+    /** Passes a request to the core, or rejects it. Callable from any thread. */
     public void submit(Q request) {
         if (!log.run(partition, nowMs -> handle(request, nowMs))) {
             request.refuse(Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
-    /** Has something decided that is no request, if the state is loaded. Any thread. */
+    /** Runs a step on the core if the state is loaded. Callable from any thread. */
     public void decide(Step<C, R, Q> step) {
         log.run(
                 partition,
@@ -157,22 +157,23 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 }));
     }
 
-    /** Records are written in another layout from now on: those that there are follow. Any thread. */
+    /** Rewrites the existing records after the record layout has changed. Callable from any thread. */
     public void renew() {
         log.run(
                 partition,
                 nowMs -> guarded(() -> {
                     if (phase == Phase.ACTIVE) {
-                        flush(incarnation, nowMs); // what was collected is of the old layout
+                        flush(incarnation, nowMs); // the collected records use the old layout
                         renewLog(nowMs);
                     }
                 }));
     }
 
     /**
-     * Lets {@code look} see the core if it is loaded; {@code otherwise} hears why not. Any thread.
+     * Passes the core to {@code look} if it is loaded, or the error to {@code otherwise}. Callable from any thread.
      *
-     * @param omitTooLarge whether a partition that does not fit in memory reports NOT_COORDINATOR, which listings skip
+     * @param omitTooLarge whether a partition that does not fit in memory reports NOT_COORDINATOR, which listings
+     *     skip
      */
     public void inspect(boolean omitTooLarge, Consumer<C> look, Consumer<Errors> otherwise) {
         boolean submitted = log.run(partition, nowMs -> {
@@ -189,7 +190,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }
     }
 
-    /** The timer's call, every few ms. Any thread. */
+    /** Called by the timer every few milliseconds, from any thread. */
     public void poll(long nowMs) {
         if (wakeMs <= nowMs && !tickAsked) {
             tickAsked = true;
@@ -294,7 +295,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private void loadFailed(Errors error, String why, long nowMs) {
         drop(error, Phase.LOADING);
         if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
-            retryLater(Phase.LOADING, nowMs + RETRY_SOON_MS); // the last leader's end is about to be committed
+            retryLater(Phase.LOADING, nowMs + RETRY_SOON_MS); // the previous leader's last records are about to commit
             return;
         }
         LOG.warn(
@@ -318,7 +319,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         phase = next;
     }
 
-    // ---- deciding
+    // ---- requests
 
     private void handle(Q request, long nowMs) {
         if (phase != Phase.ACTIVE) {
@@ -364,7 +365,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         guarded(() -> take(core.tick(image.get(), nowMs), nowMs));
     }
 
-    /** Keeps a decision's records for the next batch, and its answers until that is committed. */
+    /** Adds a decision's records to the next batch and holds its responses until that batch is committed. */
     private void take(Decision<R, Q> decision, long nowMs) {
         decision.records().forEach(record -> batches.add(record, nowMs));
         if (!batches.isEmpty()) {
@@ -402,7 +403,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     // ---- appending
 
-    /** The flush comes in behind the requests that wait now, so that they share its batch. */
+    /** Queues the flush after the requests that are already waiting, so that they share one batch. */
     private void askFlush() {
         account.setQueued(flightBytes + batches.sizeInBytes());
         if (!flushAsked) {
@@ -459,7 +460,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         writeSnapshotIfDue(nowMs);
     }
 
-    /** Writes the next slice of the state anew, so that what was written before becomes superfluous. */
+    /** Writes the next slice of a snapshot, which makes the earlier records obsolete. */
     private void writeSnapshotIfDue(long nowMs) {
         if (account.takeShrunk(SHRUNK_BYTES)) {
             bound.renew();
@@ -475,7 +476,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }
     }
 
-    // ---- giving up
+    // ---- failures
 
     private void guarded(Runnable step) {
         try {

@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions of a coordinator's topic that this broker leads, each with its {@link CoordinatorPartition}, which come and go
- * with leadership; and the timer of all of them.
+ * Tracks the partitions of a coordinator's topic that this broker leads. Starts and closes a
+ * {@link CoordinatorPartition} on each leadership change, and drives all of them from one timer.
  *
- * <p>Images are applied by one thread at a time; everything else may be called from any thread.
+ * <p>Only one thread at a time may apply images; all other methods are thread-safe.
  *
- * @param <C> the core
- * @param <R> its records
- * @param <Q> its requests
+ * @param <C> the core type
+ * @param <R> the record type
+ * @param <Q> the request type
  */
 public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q extends CoordinatorRequest>
         implements AutoCloseable {
@@ -33,11 +33,11 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private static final long TICK_MS = 20;
 
     /**
-     * Makes what runs a partition; told the topic because it may be deleted and made anew.
+     * Creates the runtime of a partition. It receives the topic because the topic may be deleted and recreated.
      *
-     * @param <C> the core
-     * @param <R> its records
-     * @param <Q> its requests
+     * @param <C> the core type
+     * @param <R> the record type
+     * @param <Q> the request type
      */
     @FunctionalInterface
     public interface Maker<C extends CoordinatorCore<R, Q>, R, Q extends CoordinatorRequest> {
@@ -52,7 +52,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private final CoordinatorTimer timer;
     private Uuid topicId = Uuid.ZERO_UUID;
 
-    /** @param timer closed with this */
+    /** @param timer closed together with this object */
     public CoordinatorPartitions(
             String topicName, CoordinatorTimer timer, int nodeId, Supplier<ClusterImage> image, Maker<C, R, Q> maker) {
         this.topicName = topicName;
@@ -63,14 +63,14 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         timer.every(TICK_MS, this::poll);
     }
 
-    /** The newest. */
+    /** Returns the latest metadata image. */
     public ClusterImage image() {
         return image.get();
     }
 
     // ---- leadership
 
-    /** Follows an image that the shards have applied. One caller at a time. */
+    /** Applies a metadata image that the shards have already applied. Must not be called concurrently. */
     public void apply(ClusterImage now) {
         Optional<TopicImage> topic = now.topic(topicName);
         Uuid id = topic.map(TopicImage::id).orElse(Uuid.ZERO_UUID);
@@ -82,7 +82,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             ShardImage shard = now.shardOf(topic.get(), p);
             if (shard.leader() != nodeId) {
                 drop(p);
-            } else if (!led.containsKey(p)) { // who leads on in another epoch has the same log
+            } else if (!led.containsKey(p)) { // a leader that stays in a new epoch keeps its log
                 CoordinatorPartition<C, R, Q> made = maker.make(topic.get(), p);
                 led.put(p, made);
                 made.start();
@@ -90,17 +90,17 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         }
     }
 
-    /** Tells each partition that is here something. */
+    /** Runs an action on each partition that this broker leads. */
     public void forEach(Consumer<CoordinatorPartition<C, R, Q>> told) {
         led.values().forEach(told);
     }
 
-    /** How many are here. */
+    /** Returns the number of partitions that this broker leads. */
     public int count() {
         return led.size();
     }
 
-    /** The partition of that number, if it is here. */
+    /** Returns the partition if this broker leads it. */
     public Optional<CoordinatorPartition<C, R, Q>> get(int partition) {
         return Optional.ofNullable(led.get(partition));
     }
@@ -114,7 +114,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
 
     // ---- requests
 
-    /** Hands a request to the partition of its key, or refuses it. */
+    /** Routes a request to the partition of its key, or rejects it. */
     public void submit(Q request) {
         ClusterImage now = image.get();
         Optional<TopicImage> topic = now.topic(topicName);
@@ -132,12 +132,15 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         }
     }
 
-    /** Looks at every partition's core and joins what is found; fails if one of them cannot be looked at. */
+    /** Queries the core of every partition and concatenates the results. Fails if any core is unavailable. */
     public <T> CompletableFuture<List<T>> inspectAll(Function<C, List<T>> look) {
         return inspect(false, look);
     }
 
-    /** As {@link #inspectAll}, but omits partitions that do not fit in memory, so that an operator can find state to delete. */
+    /**
+     * Like {@link #inspectAll}, but omits partitions that do not fit in memory, so that an operator can find state to
+     * delete.
+     */
     public <T> CompletableFuture<List<T>> inspectFitting(Function<C, List<T>> look) {
         return inspect(true, look);
     }
@@ -148,7 +151,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             CompletableFuture<List<T>> part = new CompletableFuture<>();
             one.inspect(omitTooLarge, core -> part.complete(look.apply(core)), error -> {
                 if (error == Errors.NOT_COORDINATOR) {
-                    part.complete(List.of()); // it has just gone elsewhere
+                    part.complete(List.of()); // the partition has just moved to another broker
                 } else {
                     part.completeExceptionally(error.exception());
                 }

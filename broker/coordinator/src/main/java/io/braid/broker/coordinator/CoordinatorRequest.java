@@ -2,11 +2,11 @@ package io.braid.broker.coordinator;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** Something that a core is to decide: a request of a client, or the result of a computation. */
+/** An input of a core: a client request or the result of a computation. */
 public interface CoordinatorRequest {
-    /** Names the part of the state that it is about, such as a group; the partition follows from it. */
+    /** Returns the key, such as a group id, that determines the partition. */
     String key();
 
-    /** It cannot be decided here. */
+    /** Fails the request because this coordinator cannot process it. */
     default void refuse(Errors error) {}
 }

@@ -4,17 +4,17 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * The state of a core as far as it outlives a restart, in parts that can be written one by one. Owned by the core's thread.
+ * The persistent state of a core, divided into entries that can be written independently. Owned by the core's thread.
  *
- * @param <R> the records that make it
+ * @param <R> the record type
  */
 public interface CoordinatorState<R> {
-    /** Names of its parts, such as ids of groups, in ascending order. */
+    /** Returns the keys of the entries, such as group ids, in ascending order. */
     SortedSet<String> keys();
 
-    /** The fewest records that make one part when applied in order; none when it is gone. */
+    /** Emits the minimal sequence of records that rebuilds one entry, or nothing if the entry no longer exists. */
     void snapshot(String key, Consumer<R> records);
 
-    /** How many records all parts come to, about. */
+    /** Returns the approximate number of records in a full snapshot. */
     long size();
 }

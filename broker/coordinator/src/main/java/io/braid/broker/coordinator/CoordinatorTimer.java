@@ -2,15 +2,15 @@ package io.braid.broker.coordinator;
 
 import java.util.function.LongConsumer;
 
-/** Time for coordinators: calls back later. Thread-safe; a task must not block. */
+/** Schedules tasks for coordinators. Thread-safe; tasks must not block. */
 public interface CoordinatorTimer extends AutoCloseable {
-    /** Runs the task again and again, with the time in ms, until this is closed. */
+    /** Runs the task periodically, passing the time in milliseconds, until the timer is closed. */
     void every(long ms, LongConsumer task);
 
-    /** Runs the task once, unless what this returns is run before. */
+    /** Runs the task once after a delay, and returns an action that cancels it. */
     Runnable after(long ms, Runnable task);
 
-    /** Nothing is run any more. */
+    /** Cancels all tasks. */
     @Override
     void close();
 }

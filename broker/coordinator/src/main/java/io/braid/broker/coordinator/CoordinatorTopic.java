@@ -20,14 +20,17 @@ import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The topic of a coordinator: which partition a key is in, which broker leads that, and how the topic comes to be. Thread-safe. */
+/**
+ * The internal topic of a coordinator. Maps keys to partitions and their leaders, and creates the topic on first use.
+ * Thread-safe.
+ */
 public final class CoordinatorTopic {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTopic.class);
 
     /**
-     * How the topic is made when it is first needed.
+     * The settings with which the topic is created.
      *
-     * @param replicationFactor -1 for as many as there are brokers, up to 3
+     * @param replicationFactor -1 for the number of brokers, up to 3
      */
     public record Plan(int partitions, int replicationFactor, PoolPolicy policy) {}
 
@@ -42,12 +45,12 @@ public final class CoordinatorTopic {
         this.plan = plan;
     }
 
-    /** The partition that holds a key, as every Kafka broker computes it. */
+    /** Returns the partition of a key, using the same hash as Kafka. */
     public static int partitionOf(String key, TopicImage topic) {
         return Utils.abs(key.hashCode()) % topic.partitionCount();
     }
 
-    /** Finds the coordinators of keys, one for each, for clients of a listener; makes the topic if need be. */
+    /** Finds the coordinator of each key for clients of a listener. Creates the topic if necessary. */
     public CompletableFuture<List<Coordinator>> find(List<String> keys, String listener) {
         return ensure().thenApply(error -> {
             ClusterImage image = metadata.image();
@@ -75,7 +78,10 @@ public final class CoordinatorTopic {
         return broker.endpoint(listener).map(at -> new Coordinator(Errors.NONE, broker.id(), at.host(), at.port()));
     }
 
-    /** Completes when the topic is there, or cannot be made: then with the error. Requests at the same time share one try. */
+    /**
+     * Completes with NONE once the topic exists, or with the error if creation fails. Concurrent calls share one
+     * attempt.
+     */
     private CompletableFuture<Errors> ensure() {
         if (metadata.image().topic(name).isPresent()) {
             return CompletableFuture.completedFuture(Errors.NONE);

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * When which part of a core's state wants to be woken. A deadline that moves later stays where it was until then, so that a heartbeat costs
- * nothing here. Owned by the core's thread.
+ * The earliest deadline of each key in a core's state. A postponed deadline keeps its old entry until that expires, so
+ * heartbeats never touch the heap. Owned by the core's thread.
  */
 public final class DeadlineHeap {
-    /** A deadline of who waits for nothing. */
+    /** Represents the absence of a deadline. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private record Entry(long deadlineMs, String key) {}
@@ -21,7 +21,7 @@ public final class DeadlineHeap {
             new TreeSet<>(Comparator.comparingLong(Entry::deadlineMs).thenComparing(Entry::key));
     private final Map<String, Long> earliest = new HashMap<>();
 
-    /** It wants to be woken at {@code deadlineMs}, or need not be at {@link #NEVER}. */
+    /** Schedules a key for {@code deadlineMs}, unless it has an earlier deadline. Ignores {@link #NEVER}. */
     public void want(String key, long deadlineMs) {
         Long known = earliest.get(key);
         if (deadlineMs != NEVER && (known == null || deadlineMs < known)) {
@@ -39,7 +39,7 @@ public final class DeadlineHeap {
         }
     }
 
-    /** Takes out those whose time has come; each wants anew afterwards. */
+    /** Removes and returns the keys whose deadline has passed. The caller must reschedule them. */
     public List<String> due(long nowMs) {
         List<String> due = new ArrayList<>();
         while (!heap.isEmpty() && heap.first().deadlineMs() <= nowMs) {

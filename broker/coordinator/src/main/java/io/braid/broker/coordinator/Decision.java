@@ -3,13 +3,13 @@ package io.braid.broker.coordinator;
 import java.util.List;
 
 /**
- * What a turn came to. Immutable.
+ * The result of one step of a core. Immutable.
  *
- * @param records already applied to the state; to be appended in this order
- * @param answers to be sent once these records and all earlier ones are committed
- * @param computations to be run on other threads
- * @param <R> the records
- * @param <Q> what computations result in
+ * @param records already applied to the state; must be appended in this order
+ * @param answers the responses to send once these records and all earlier ones are committed
+ * @param computations the tasks to run on background threads
+ * @param <R> the record type
+ * @param <Q> the result type of computations
  */
 public record Decision<R, Q>(List<R> records, List<Answer<?>> answers, List<Computation<Q>> computations) {
     public Decision {

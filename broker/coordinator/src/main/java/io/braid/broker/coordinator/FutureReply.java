@@ -3,7 +3,7 @@ package io.braid.broker.coordinator;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A reply as a future; a failure completes it with the error's exception. */
+/** A reply that completes a future. A failure completes it with the error's exception. */
 public final class FutureReply<R> implements Reply<R> {
     private final CompletableFuture<R> future = new CompletableFuture<>();
 

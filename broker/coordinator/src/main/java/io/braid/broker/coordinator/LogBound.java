@@ -5,12 +5,13 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Keeps the log of a partition within a multiple of its state, as there is no compaction: when it holds far more records
- * than the state needs, the state is written anew, a slice at a time, and everything before it is dropped.
+ * Keeps a partition's log within a multiple of the size of its state, without compaction. When the log holds far more
+ * records than the state needs, the state is written as a snapshot, one slice at a time, and all earlier records are
+ * deleted.
  *
- * <p>A slice holds whole parts of the state as they are when it is written. What happens to a part before its slice, or after, lies
- * behind the first slice too, so that a replay from there ends in the same state. It is written anew as well when records can
- * be in a newer layout than they are. Owned by the partition's thread.
+ * <p>A slice holds complete entries of the state as of the time it is written. Every change during the snapshot is
+ * logged after the first slice, so a replay from that slice reaches the same state. A snapshot is also written when a
+ * newer record layout becomes available. Owned by the partition's thread.
  */
 final class LogBound<R> {
     private static final long NOT_WORTH_IT = 10_000;
@@ -23,7 +24,7 @@ final class LogBound<R> {
     private long nextOffset;
     private boolean writing;
     private boolean outdated;
-    // The next batch holds the first, or the last, records of the snapshot.
+    // Whether the next batch holds the first or the last records of the snapshot.
     private boolean begins;
     private boolean ends;
     private long snapshotFrom;
@@ -32,12 +33,12 @@ final class LogBound<R> {
         this(NOT_WORTH_IT);
     }
 
-    /** @param minRecords in the log, below which nothing is done */
+    /** @param minRecords the log size, in records, below which no snapshot is needed */
     LogBound(long minRecords) {
         this.minRecords = minRecords;
     }
 
-    /** The log was loaded. */
+    /** Resets the state after the log has been loaded. */
     void begin(long logStartOffset, long logEndOffset) {
         startOffset = logStartOffset;
         nextOffset = logEndOffset;
@@ -48,12 +49,12 @@ final class LogBound<R> {
         keysLeft.clear();
     }
 
-    /** The log may hold records of an older layout than those that are written from now on. */
+    /** Requests a snapshot, for example because the log may hold records in an older layout. */
     void renew() {
         outdated = true;
     }
 
-    /** Whether a slice is to be written now: the next one of a snapshot, or the first. */
+    /** Returns whether a slice is due, either to start a snapshot or to continue one. */
     boolean isDue(long stateRecords) {
         return writing
                 ? !keysLeft.isEmpty()
@@ -83,7 +84,7 @@ final class LogBound<R> {
         return begins && ends ? appended(nextOffset, nextOffset, takeBegins(), takeEnds()) : OptionalLong.empty();
     }
 
-    /** The batches that were being collected are now on their way; what they are to the snapshot. */
+    /** Returns and clears whether the batches being flushed start the snapshot. */
     boolean takeBegins() {
         boolean taken = begins;
         begins = false;
@@ -96,7 +97,7 @@ final class LogBound<R> {
         return taken;
     }
 
-    /** A batch was committed; the offset, if any, below which nothing is needed any more. */
+    /** Records a committed batch. If it completes a snapshot, returns the offset below which the log is not needed. */
     OptionalLong appended(long baseOffset, long batchEnd, boolean beginsSnapshot, boolean endsSnapshot) {
         nextOffset = batchEnd;
         if (beginsSnapshot) {

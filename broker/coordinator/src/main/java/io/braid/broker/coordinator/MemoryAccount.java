@@ -11,7 +11,7 @@ import java.util.Map;
  * state calls {@link #add} for every change, including replay, which is never rejected. Owned by the core's thread.
  */
 public final class MemoryAccount {
-    /** The message for responses that have room for one. */
+    /** The error message for responses that have a message field. */
     public static final String EXHAUSTED =
             "The coordinator has no memory for more group state. Delete unused groups, or raise the"
                     + " broker's heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";

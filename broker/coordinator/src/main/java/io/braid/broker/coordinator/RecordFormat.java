@@ -1,31 +1,31 @@
 package io.braid.broker.coordinator;
 
 /**
- * Turns a coordinator's records into keys and values of its topic and back. What is written is what every broker of the cluster can read.
- * Thread-safe.
+ * Converts a coordinator's records to and from the keys and values of its topic. Writes only layouts that every broker
+ * in the cluster can read. Thread-safe.
  *
- * @param <R> the records
+ * @param <R> the record type
  */
 public interface RecordFormat<R> {
-    /** The layout to write in now; asked for each record, as the cluster may be upgraded between two calls. */
+    /** Returns the layout to write. Called for each record, because the cluster may be upgraded at any time. */
     RecordLayout<R> layout();
 
     /**
-     * Reads a record in whichever layout it was written.
+     * Reads a record in any supported layout.
      *
-     * @param value null for a record that removes
-     * @return null for a record that has lost its meaning
-     * @throws io.braid.protocol.message.MalformedException the bytes are not a record
-     * @throws io.braid.controller.UnknownFormatException a newer node wrote them
+     * @param value null for a tombstone
+     * @return null if the record is obsolete
+     * @throws io.braid.protocol.message.MalformedException if the bytes are not a valid record
+     * @throws io.braid.controller.UnknownFormatException if a newer node wrote the record
      */
     R read(byte[] key, byte[] value);
 
-    /** Whether a record with that key would be written in another layout in a cluster that is upgraded. */
+    /** Returns whether the key uses an older layout than a fully upgraded cluster would write. */
     default boolean wasOutdated(byte[] key) {
         return false;
     }
 
-    /** Whether the cluster is upgraded as far as this code knows layouts. */
+    /** Returns whether the cluster writes the newest layout that this version supports. */
     default boolean writesNewest() {
         return true;
     }

@@ -4,22 +4,22 @@ import io.braid.controller.UnknownFormatException;
 import io.braid.protocol.message.MalformedException;
 
 /**
- * How records are laid out in the keys and values of a topic. Thread-safe.
+ * One encoding of records as keys and values. Thread-safe.
  *
- * @param <R> the records
+ * @param <R> the record type
  */
 public interface RecordLayout<R> {
     byte[] key(R record);
 
-    /** Null for a record that removes what its key names. */
+    /** Returns the value, or null for a tombstone. */
     byte[] value(R record);
 
     /**
-     * Reads what {@link #key} and {@link #value} wrote.
+     * Reads a record written by {@link #key} and {@link #value}.
      *
-     * @return null for a record that has lost its meaning
-     * @throws MalformedException the bytes are not a record
-     * @throws UnknownFormatException a newer node wrote them
+     * @return null if the record is obsolete
+     * @throws MalformedException if the bytes are not a valid record
+     * @throws UnknownFormatException if a newer node wrote the record
      */
     R read(byte[] key, byte[] value);
 }

@@ -14,19 +14,22 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Takes the batches of a partition that is being loaded, reads the records on the thread that reads the log, and passes
- * them on to be applied. A few portions are on their way at a time; the reader waits for the rest to be applied.
+ * Decodes the batches of a loading partition on the reader thread and passes the records on for replay. Only a few
+ * chunks are in flight at a time; the reader blocks until earlier ones have been applied.
  */
 final class RecordSink<R> implements CoordinatorLog.Sink {
     private static final int PORTIONS_ON_THEIR_WAY = 4;
     private static final long WAIT_S = 30;
 
-    /** Where the records go. Called by the reading thread. */
+    /** Receives the decoded records on the reader thread. */
     interface Target<R> {
-        /** Applies records, later and in order, then runs {@code applied}; false when that is impossible. */
+        /**
+         * Queues records to be applied in order, after which {@code applied} runs. Returns false if they cannot be
+         * queued.
+         */
         boolean apply(List<R> records, Runnable applied);
 
-        /** Everything was read; {@code outdated} when there are records of an older layout. */
+        /** Called at the end of the log. {@code outdated} is true if any record uses an older layout. */
         void end(long logStartOffset, long nextOffset, long count, boolean outdated);
 
         void failed(Errors error, String why);
@@ -61,7 +64,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
                 }
             }
             if (!portions.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !target.apply(records, portions::release)) {
-                fail(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the partition's thread does not keep up");
+                fail(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the partition's thread cannot keep up with the replay");
             }
         } catch (MalformedException | CorruptRecordException e) {
             fail(Errors.CORRUPT_MESSAGE, e.getMessage());

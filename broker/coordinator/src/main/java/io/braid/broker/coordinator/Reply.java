@@ -3,14 +3,15 @@ package io.braid.broker.coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Where the answer to one request goes. A core keeps it while a client waits and never calls it: it hands it out with the
- * answer, and the shell calls exactly one of the methods, once, when what the answer rests on is committed.
+ * The destination of one request's response. A core holds it while the client waits, but never calls it. The core
+ * returns it with the response, and the runtime calls exactly one of its methods, once, after the records that the
+ * response depends on are committed.
  *
- * @param <R> the answer
+ * @param <R> the response type
  */
 public interface Reply<R> {
     void send(R answer);
 
-    /** No answer could be made: the whole request failed with {@code error}. */
+    /** Fails the entire request with {@code error}. */
     void fail(Errors error);
 }

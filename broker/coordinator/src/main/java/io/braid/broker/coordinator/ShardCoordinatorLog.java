@@ -23,12 +23,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The partitions of an internal topic in this broker's shards. Thread-safe. */
+/** A {@link CoordinatorLog} backed by this broker's shards. Thread-safe. */
 public final class ShardCoordinatorLog implements CoordinatorLog {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCoordinatorLog.class);
     private static final int READ_BYTES = 1 << 20;
     private static final long NO_APPEND_TIME = -1;
-    /** How long an append may wait for the in-sync replicas; then clients are told to come again. */
+    /** The time that an append may wait for the in-sync replicas before clients get a retriable error. */
     private static final long COMMIT_TIMEOUT_MS = 10_000;
 
     private final Shards shards;
@@ -38,8 +38,8 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     private final Executor readers;
 
     /**
-     * @param minInSyncReplicas of the topic as it is configured now
-     * @param readers threads that may wait for a disk
+     * @param minInSyncReplicas returns the topic's current setting
+     * @param readers threads that may block on disk I/O
      */
     public ShardCoordinatorLog(
             Shards shards,
@@ -106,14 +106,14 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
         if (snapshot == null || snapshot.error() != Errors.NONE) {
             sink.failed(Errors.NOT_COORDINATOR);
         } else if (!snapshot.settled() || snapshot.logEndOffset() > snapshot.highWatermark()) {
-            sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // what the last leader wrote is not committed yet
+            sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // the previous leader's records are not committed yet
         } else if (snapshot.view().isEmpty()) {
             sink.end(0, 0);
         } else {
             try {
                 readers.execute(() -> readAll(snapshot.view().get(), sink));
             } catch (RejectedExecutionException e) {
-                sink.failed(Errors.COORDINATOR_NOT_AVAILABLE); // the node stops
+                sink.failed(Errors.COORDINATOR_NOT_AVAILABLE); // the node is stopping
             }
         }
     }
@@ -163,7 +163,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
         while (into.hasRemaining()) {
             int read = range.source().channel().read(into, position);
             if (read < 0) {
-                throw new EOFException("a segment ends before its index");
+                throw new EOFException("the segment file is shorter than its index says");
             }
             position += read;
         }

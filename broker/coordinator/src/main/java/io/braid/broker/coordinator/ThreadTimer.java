@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
-/** A timer with a thread of its own. Thread-safe. */
+/** A timer with a dedicated thread. Thread-safe. */
 public final class ThreadTimer implements CoordinatorTimer {
     private final ScheduledThreadPoolExecutor thread;
 

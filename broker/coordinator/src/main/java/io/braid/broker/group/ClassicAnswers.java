@@ -3,7 +3,7 @@ package io.braid.broker.group;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Answers of the classic protocol that several places give. */
+/** Builds the classic protocol responses that several classes share. */
 final class ClassicAnswers {
     private static final int NO_GENERATION = -1;
 

@@ -17,10 +17,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group of the classic protocol: its generation, its members, and the {@link ClassicRebalance} that it may be in.
+ * A classic protocol group: its generation, its members, and its {@link ClassicRebalance}.
  *
- * <p>A generation outlives a restart once the leader's assignment is written ({@link ClassicGroupChanged}); joins, syncs
- * and sessions do not, as clients repeat them. Owned by the core's thread.
+ * <p>A generation becomes persistent when the leader's assignment is written ({@link ClassicGroupChanged}). Joins,
+ * syncs and sessions are not persisted, because clients retry them. Owned by the core's thread.
  */
 public final class ClassicGroup implements Group {
     /** The protocol type of Kafka's consumers. */
@@ -42,9 +42,9 @@ public final class ClassicGroup implements Group {
     private String leader = "";
     private long changedMs;
     private SubscribedTopics topics = SubscribedTopics.NONE;
-    // The record that the log has of the group; null when it has none.
+    // The group's latest record in the log, or null if there is none.
     private ClassicGroupChanged written;
-    // No session ends before this; it may be earlier than the earliest end.
+    // A lower bound on the earliest session expiry.
     private long sessionsFromMs = NEVER;
 
     // Parts of the estimated heap.
@@ -59,7 +59,7 @@ public final class ClassicGroup implements Group {
         this.rebalance = new ClassicRebalance(this, config.initialRebalanceDelayMs());
     }
 
-    // ---- what it is
+    // ---- accessors
 
     @Override
     public String groupId() {
@@ -85,7 +85,7 @@ public final class ClassicGroup implements Group {
         return protocolType;
     }
 
-    /** The chosen protocol of the generation, "" when the group is empty or waits for its first generation. */
+    /** Returns the generation's protocol, or "" if the group is empty or waits for its first generation. */
     public String protocol() {
         return protocol;
     }
@@ -94,7 +94,7 @@ public final class ClassicGroup implements Group {
         return generation;
     }
 
-    /** Member id of the leader, "" when there is none. */
+    /** Returns the leader's member id, or "" if there is no leader. */
     public String leader() {
         return leader;
     }
@@ -160,7 +160,7 @@ public final class ClassicGroup implements Group {
         return !members.isEmpty() && topics.contains(topicName);
     }
 
-    /** In the order in which they joined. */
+    /** Returns the members in join order. */
     public Collection<ClassicMember> members() {
         return Collections.unmodifiableCollection(members.values());
     }
@@ -169,23 +169,25 @@ public final class ClassicGroup implements Group {
         return Optional.ofNullable(members.get(memberId));
     }
 
-    /** The static member of that instance. */
+    /** Returns the static member with the given instance id. */
     public Optional<ClassicMember> memberOfInstance(String instanceId) {
         return Optional.ofNullable(memberIdByInstance.get(instanceId)).map(members::get);
     }
 
-    // ---- changes from elsewhere
+    // ---- protocol migration
 
     /**
-     * Ends the group because it goes on in the consumer protocol: whoever waits for a rebalance is told to join again, and
-     * the group's record is removed. Read its members first.
+     * Removes the group for an upgrade to the consumer protocol: tells members that wait for a rebalance to rejoin, and
+     * writes a tombstone. Read the members before calling this.
      */
     public void convertTo(Turn turn) {
         failWaiting(turn, Errors.REBALANCE_IN_PROGRESS);
         turn.write(new ClassicGroupRemoved(groupId));
     }
 
-    /** Has everyone join again; for a group that was made of a consumer group by its {@link ClassicGroupChanged}. */
+    /**
+     * Makes all members rejoin. Used after a consumer group was downgraded by writing a {@link ClassicGroupChanged}.
+     */
     public void rebalance(Turn turn) {
         for (ClassicMember member : members.values()) {
             if (member.sessionEndMs() == NEVER) {
@@ -222,7 +224,7 @@ public final class ClassicGroup implements Group {
         topics = SubscribedTopics.of(this);
     }
 
-    /** The group as a record, in its present generation. */
+    /** Returns the record for the current generation. */
     ClassicGroupChanged record(long atMs) {
         List<ClassicGroupChanged.Member> rows = new ArrayList<>();
         for (ClassicMember m : members.values()) {
@@ -239,7 +241,7 @@ public final class ClassicGroup implements Group {
         return new ClassicGroupChanged(groupId, generation, protocolType, protocol, leader, atMs, rows);
     }
 
-    // ---- parts, for the requests and the rebalance
+    // ---- internals for requests and the rebalance
 
     GroupConfig config() {
         return config;
@@ -271,7 +273,7 @@ public final class ClassicGroup implements Group {
         protocolType = type;
     }
 
-    /** Adds a member, or one that was taken out and changed. */
+    /** Adds or replaces a member. */
     void put(ClassicMember member) {
         ClassicMember previous = members.put(member.memberId(), member);
         memberBytes += member.bytes() - (previous == null ? 0 : previous.bytes());
@@ -287,7 +289,7 @@ public final class ClassicGroup implements Group {
         memberBytes += member.bytes();
     }
 
-    /** Takes a member out; who led is followed by the member that has been there longest. */
+    /** Removes a member. If it was the leader, the oldest remaining member becomes the leader. */
     void take(ClassicMember member) {
         if (members.remove(member.memberId()) != null) {
             memberBytes -= member.bytes();
@@ -300,7 +302,7 @@ public final class ClassicGroup implements Group {
         }
     }
 
-    /** One member takes the place of another, leadership included. */
+    /** Replaces a member. The new member inherits leadership. */
     void replace(ClassicMember before, ClassicMember now) {
         boolean leads = leader.equals(before.memberId());
         take(before);
@@ -310,7 +312,7 @@ public final class ClassicGroup implements Group {
         }
     }
 
-    /** The member was heard of: its session begins anew. */
+    /** Restarts the member's session timeout. */
     void heard(ClassicMember member, long nowMs) {
         heard(member, nowMs, member.sessionTimeoutMs());
     }
@@ -320,7 +322,7 @@ public final class ClassicGroup implements Group {
         sessionsFromMs = Math.min(sessionsFromMs, member.sessionEndMs());
     }
 
-    /** Whether the request comes from a member of the group, as KIP-345 asks. */
+    /** Validates the member id and the instance id of a request (KIP-345). */
     Errors checkMember(String memberId, String instanceId) {
         if (instanceId != null && !instanceId.isEmpty()) {
             String present = memberIdByInstance.get(instanceId);
@@ -332,7 +334,7 @@ public final class ClassicGroup implements Group {
         return members.containsKey(memberId) ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
     }
 
-    /** Forgets a group that nobody came into after all. */
+    /** Discards the group if it is empty, has no pending members, and was never written to the log. */
     void forgetIfUnused(Turn turn) {
         if (written == null && isEmpty() && pending.isEmpty()) {
             turn.state().forget(this);
@@ -345,7 +347,7 @@ public final class ClassicGroup implements Group {
     public Errors checkCommit(String memberId, String instanceId, int generationId, short version, long nowMs) {
         boolean named = !memberId.isEmpty() || instanceId != null;
         if (generationId < 0 && state == ClassicState.EMPTY) {
-            return Errors.NONE; // nobody manages the group: anyone may commit
+            return Errors.NONE; // an empty group accepts commits from anyone
         }
         if (generationId < 0 && !named) {
             return Errors.UNKNOWN_MEMBER_ID;
@@ -366,12 +368,12 @@ public final class ClassicGroup implements Group {
 
     @Override
     public boolean mayCommitSince(String memberId, int generationId, Uuid topicId, int partition) {
-        return false; // a generation is all or nothing
+        return false; // a stale generation is invalid for all partitions
     }
 
     @Override
     public Errors checkFetch(String memberId, int memberEpoch, long nowMs) {
-        return Errors.NONE; // the classic protocol has no rule
+        return Errors.NONE; // the classic protocol does not validate offset fetches
     }
 
     // ---- life cycle
@@ -393,7 +395,8 @@ public final class ClassicGroup implements Group {
                     rebalance.remove(turn, member);
                 }
             }
-            // Not expiresMs: whoever waits now has a session again when its wait ends, which announces it.
+            // Members that wait for a response cannot expire. Their session restarts, and lowers this bound, when the
+            // wait ends.
             sessionsFromMs = members.values().stream()
                     .mapToLong(ClassicMember::expiresMs)
                     .min()

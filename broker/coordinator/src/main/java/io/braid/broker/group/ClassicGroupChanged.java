@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A group of the classic protocol has a new generation, or a member of it was replaced: everything that outlives a restart.
+ * The persistent state of a classic group, written for each new generation and when a static member is replaced.
  *
- * @param protocolType such as "consumer", "" when the group never had members
- * @param protocol the chosen protocol, "" when empty
- * @param leader member id of the leader, "" when empty
- * @param changedMs when, ms since 1970: an empty group has been empty since
- * @param members in the order in which they joined; none when the group is empty
+ * @param protocolType for example "consumer"; "" if the group never had members
+ * @param protocol the selected protocol, or "" if the group is empty
+ * @param leader the leader's member id, or "" if the group is empty
+ * @param changedMs the time of the change in epoch milliseconds; for an empty group, when it became empty
+ * @param members the members in join order
  */
 public record ClassicGroupChanged(
         String groupId,
@@ -50,9 +50,9 @@ public record ClassicGroupChanged(
     /**
      * One member of the generation.
      *
-     * @param instanceId of a static member, "" of a dynamic one
-     * @param metadata what it said with the chosen protocol; the array is never changed
-     * @param assignment what the leader gave it; the array is never changed
+     * @param instanceId "" for a dynamic member
+     * @param metadata the member's metadata for the selected protocol; never modified
+     * @param assignment the assignment from the leader; never modified
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by content, never changed
     public record Member(

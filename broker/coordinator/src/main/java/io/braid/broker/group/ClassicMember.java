@@ -12,9 +12,9 @@ import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProt
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 
-/** A member of a group of the classic protocol. Owned by its group. */
+/** A member of a classic group. Owned by its group. */
 public final class ClassicMember {
-    /** A protocol that the member supports, such as an assignor of the consumer, and what it says with it. */
+    /** A protocol that the member supports, such as a consumer assignor, with the member's metadata for it. */
     @SuppressWarnings("ArrayRecordComponent") // compared by content, never changed
     public record Protocol(String name, byte[] metadata) {
         public Protocol {
@@ -47,7 +47,7 @@ public final class ClassicMember {
     private List<Protocol> protocols;
     private byte[] assignment = NOTHING;
 
-    // What does not outlive a restart.
+    // Transient state, lost on restart.
     private long sessionEndMs = Group.NEVER;
     private boolean isNew;
     private Reply<JoinGroupResponseData> joining;
@@ -62,7 +62,7 @@ public final class ClassicMember {
         return memberId;
     }
 
-    /** "" for a dynamic member. */
+    /** Returns the instance id, or "" for a dynamic member. */
     public String instanceId() {
         return instanceId;
     }
@@ -87,12 +87,12 @@ public final class ClassicMember {
         return sessionTimeoutMs;
     }
 
-    /** In the member's order of preference; after a restart only the chosen one. */
+    /** Returns the supported protocols in order of preference. After a restart, only the selected one is known. */
     public List<Protocol> protocols() {
         return protocols;
     }
 
-    /** What the member said with a protocol, empty when it does not support it. */
+    /** Returns the member's metadata for a protocol, or empty if the member does not support it. */
     public Optional<byte[]> metadata(String protocol) {
         return protocols.stream()
                 .filter(p -> p.name().equals(protocol))
@@ -100,7 +100,7 @@ public final class ClassicMember {
                 .map(Protocol::metadata);
     }
 
-    /** What the leader gave it in the present generation; of length 0 while it has nothing. */
+    /** Returns the assignment in the current generation, or an empty array if there is none yet. */
     public byte[] assignment() {
         return assignment;
     }
@@ -164,7 +164,7 @@ public final class ClassicMember {
 
     // ---- session and waiting
 
-    /** The member was heard of: its session ends {@code timeoutMs} from now. */
+    /** Extends the session to {@code timeoutMs} from now. */
     void heard(long nowMs, int timeoutMs) {
         sessionEndMs = nowMs + timeoutMs;
     }
@@ -173,7 +173,9 @@ public final class ClassicMember {
         return sessionEndMs;
     }
 
-    /** Whether it has joined but not yet been in a generation: then its session runs although it waits. */
+    /**
+     * Returns whether the member has joined but not yet been in a generation. Such a member can expire while it waits.
+     */
     boolean isNew() {
         return isNew;
     }
@@ -182,7 +184,7 @@ public final class ClassicMember {
         isNew = is;
     }
 
-    /** When silence costs it its membership; never while it waits for an answer of ours, unless it is new. */
+    /** Returns when the member expires. A member that waits for a response never expires, unless it is new. */
     long expiresMs() {
         return !isNew && (isJoining() || isSyncing()) ? Group.NEVER : sessionEndMs;
     }
@@ -203,7 +205,7 @@ public final class ClassicMember {
         syncing = reply;
     }
 
-    /** Ends the wait; null when it does not wait. */
+    /** Returns and clears the pending JoinGroup reply, or returns null if there is none. */
     Reply<JoinGroupResponseData> takeJoining() {
         Reply<JoinGroupResponseData> taken = joining;
         joining = null;

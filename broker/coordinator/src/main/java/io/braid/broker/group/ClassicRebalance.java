@@ -13,11 +13,11 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes a group of the classic protocol from one generation to the next: everyone joins, or is left behind after the
- * rebalance timeout; the leader's assignment is awaited; who has not fetched his by then is removed.
+ * Moves a classic group from one generation to the next. Members rejoin, or are dropped after the rebalance timeout.
+ * The group then waits for the leader's assignment, and removes members that do not sync in time.
  *
- * <p>The first rebalance of an empty group waits {@code group.initial.rebalance.delay.ms} for others, and as long again
- * whenever somebody came meanwhile, up to the rebalance timeout. Owned by the group.
+ * <p>The first rebalance of an empty group waits {@code group.initial.rebalance.delay.ms} for more members. The delay
+ * repeats as long as members keep arriving, up to the rebalance timeout. Owned by the group.
  */
 final class ClassicRebalance {
     private final ClassicGroup group;
@@ -42,7 +42,7 @@ final class ClassicRebalance {
 
     // ---- joining
 
-    /** Begins a rebalance, unless one is being prepared; ends it at once if nobody has to be waited for. */
+    /** Starts a rebalance unless one is in preparation, and completes it immediately if all members have joined. */
     void prepare(Turn turn) {
         if (group.state() == ClassicState.PREPARING) {
             completeIfAllJoined(turn);
@@ -66,11 +66,10 @@ final class ClassicRebalance {
         } else {
             joinEndMs = turn.nowMs() + rebalanceTimeoutMs();
             completeIfAllJoined(turn);
-            onJoinEnd(turn); // without members there is no time to wait, whoever has only an id
+            onJoinEnd(turn); // without members the timeout is zero, even if member ids are pending
         }
     }
 
-    /** A member was added. */
     void onAdded() {
         joinedMeanwhile |= initial && group.state() == ClassicState.PREPARING;
     }
@@ -84,7 +83,7 @@ final class ClassicRebalance {
         }
     }
 
-    /** Does what is due. */
+    /** Processes the join and sync timeouts. */
     void onDeadline(Turn turn) {
         onJoinEnd(turn);
         if (syncEndMs <= turn.nowMs()) {
@@ -114,7 +113,7 @@ final class ClassicRebalance {
             }
         }
         if (!group.members().isEmpty() && !electLeader()) {
-            joinEndMs = turn.nowMs() + rebalanceTimeoutMs(); // only static members, none of them here
+            joinEndMs = turn.nowMs() + rebalanceTimeoutMs(); // only static members remain, and none has rejoined
             return;
         }
         joinEndMs = Group.NEVER;
@@ -139,7 +138,7 @@ final class ClassicRebalance {
         }
     }
 
-    /** Whether somebody leads who is here. */
+    /** Ensures that the leader is a member that has rejoined. Returns false if no member has. */
     private boolean electLeader() {
         if (group.member(group.leader()).filter(ClassicMember::isJoining).isPresent()) {
             return true;
@@ -154,8 +153,8 @@ final class ClassicRebalance {
     }
 
     /**
-     * Each member votes for the first of its protocols that all support; of equals the one that the first member prefers. For an
-     * exception see {@link LoneMember}.
+     * Selects the protocol by vote: each member votes for its first protocol that all members support. Ties go to the
+     * first member's preference. {@link LoneMember} describes an exception.
      */
     String selectProtocol(ClusterImage image) {
         Map<String, Integer> votes = new LinkedHashMap<>();
@@ -181,7 +180,7 @@ final class ClassicRebalance {
                 .allMatch(member -> member.metadata(protocol).isPresent());
     }
 
-    /** What a member hears of the present generation; the leader hears of everyone. */
+    /** Builds a member's JoinGroup response for the current generation. Only the leader receives the member list. */
     JoinGroupResponseData joined(ClassicMember member) {
         boolean leads = group.leader().equals(member.memberId());
         return new JoinGroupResponseData()
@@ -206,7 +205,7 @@ final class ClassicRebalance {
 
     // ---- syncing
 
-    /** The member asks for its assignment, or has it. */
+    /** Records that the member no longer needs to sync. */
     void onSynced(ClassicMember member) {
         notSynced.remove(member.memberId());
         if (notSynced.isEmpty()) {
@@ -228,7 +227,7 @@ final class ClassicRebalance {
 
     // ---- leaving
 
-    /** Removes a member, and rebalances without it. */
+    /** Removes a member and starts a rebalance. */
     void remove(Turn turn, ClassicMember member) {
         answerWaiting(turn, member, Errors.UNKNOWN_MEMBER_ID);
         group.take(member);
@@ -236,14 +235,14 @@ final class ClassicRebalance {
         prepare(turn);
     }
 
-    /** Another process took over a static member: the old one may not do anything any more (KIP-345). */
+    /** Transfers a pending sync from a fenced static member to its replacement (KIP-345). */
     void replaced(ClassicMember before, ClassicMember after) {
         if (notSynced.remove(before.memberId())) {
             notSynced.add(after.memberId());
         }
     }
 
-    /** Answers a member that waits, if it does. */
+    /** Fails the member's pending JoinGroup or SyncGroup request, if any. */
     void answerWaiting(Turn turn, ClassicMember member, Errors error) {
         if (member.isJoining()) {
             turn.answer(member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), error));

@@ -1,11 +1,11 @@
 package io.braid.broker.group;
 
-/** Where a group of the classic protocol is in its cycle. */
+/** The state of a classic group. */
 public enum ClassicState {
     EMPTY("Empty"),
-    /** Waits for the members to join. */
+    /** The group waits for its members to join. */
     PREPARING("PreparingRebalance"),
-    /** Has a generation and waits for the leader's assignment. */
+    /** The group has a new generation and waits for the leader's assignment. */
     COMPLETING("CompletingRebalance"),
     STABLE("Stable");
 
@@ -15,7 +15,7 @@ public enum ClassicState {
         this.protocolName = protocolName;
     }
 
-    /** As ListGroups and DescribeGroups call it. */
+    /** Returns the name used in ListGroups and DescribeGroups. */
     public String protocolName() {
         return protocolName;
     }

@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * OffsetCommit, by a member, or by anyone while the group is empty. Topics come by name, or by id from version 10 on; each
- * partition has its own answer.
+ * Processes OffsetCommit from a member, or from any client while the group is empty. Topics are identified by name, or
+ * by id from version 10. Each partition has its own error code.
  */
 final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommitResponseData> {
-    /** From here on a group that does not exist has an error of its own (KIP-848). */
+    /** The first version that returns GROUP_ID_NOT_FOUND for an unknown group (KIP-848). */
     private static final int GROUP_NOT_FOUND = 9;
 
     private static final int TOPIC_IDS = 10;
@@ -27,7 +27,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     private final GroupConfig config;
     private final Predicate<String> mayRead;
 
-    /** @param mayRead whether the caller may read the topic of that name */
+    /** @param mayRead tests whether the caller may read a topic */
     CommitOffsets(
             OffsetCommitRequestData request,
             RequestInfo from,
@@ -85,12 +85,12 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                             turn.nowMs());
         }
         if (generation < 0) {
-            return Errors.NONE; // of a consumer that assigns its partitions itself
+            return Errors.NONE; // a consumer with manual assignment
         }
         return from.version() >= GROUP_NOT_FOUND ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
     }
 
-    /** What is wrong with the member, as far as that matters for the partition. */
+    /** Returns the member's validation error, unless the member may still commit this partition with a stale epoch. */
     private Errors memberError(Turn turn, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
         boolean outdated = groupError == Errors.STALE_MEMBER_EPOCH || groupError == Errors.ILLEGAL_GENERATION;
         boolean held = outdated
@@ -131,7 +131,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                 : turn.nowMs() + request().retentionTimeMs();
         GroupOffsets offsets = turn.state().offsets(groupId());
         if (offsets != null && !offsets.has(topic.name(), topic.id())) {
-            turn.removeOffsets(groupId(), topic.name()); // of a topic that had the name before
+            turn.removeOffsets(groupId(), topic.name()); // offsets of a deleted topic with the same name
         }
         turn.write(new OffsetCommitted(
                 groupId(),

@@ -14,12 +14,12 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * TxnOffsetCommit: a producer commits offsets of a group in its transaction, for a member or, as older clients do, for nobody in particular. This partition has joined the
- * transaction before.
+ * Processes TxnOffsetCommit: a producer commits a group's offsets in its transaction, on behalf of a member or, with
+ * older clients, without one. This offsets partition has already been added to the transaction.
  */
 final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     private static final int TOPIC_IDS = 6;
-    /** Of OffsetCommit, whose rules hold here too. */
+    /** The OffsetCommit version whose validation rules apply. */
     private static final short COMMIT_VERSION = 9;
 
     private final RequestInfo from;
@@ -29,9 +29,9 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
     private final long joinedMs;
 
     /**
-     * @param mayRead whether the caller may read the topic of that name
-     * @param stamp of the transaction
-     * @param joinedMs when that was asked for
+     * @param mayRead tests whether the caller may read a topic
+     * @param stamp the transaction's stamp
+     * @param joinedMs when this partition asked to be added to the transaction
      */
     CommitOffsetsInTransaction(
             TxnOffsetCommitRequestData request,
@@ -85,7 +85,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
 
     private Errors groupError(Turn turn) {
         if (turn.nowMs() - joinedMs > EndedTransactions.JOIN_VALID_MS) {
-            return Errors.COORDINATOR_NOT_AVAILABLE; // whether the transaction is still open has to be asked again
+            return Errors.COORDINATOR_NOT_AVAILABLE; // the retry checks again that the transaction is open
         }
         if (turn.hasEnded(request().producerId(), stamp)) {
             return Errors.INVALID_PRODUCER_EPOCH;

@@ -11,14 +11,14 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group of the protocol of KIP-848, implemented in {@code group.consumer}. Members of the classic protocol may be in it
- * (online upgrade); their requests come in by the methods whose names begin with {@code classic}.
+ * A consumer protocol group (KIP-848), implemented in {@code group.consumer}. During an online upgrade it may contain
+ * classic members, whose requests go to the {@code classic} methods.
  */
 public non-sealed interface ConsumerGroup extends Group {
-    /** Applies one of the group's records; the only change of what outlives a restart. */
+    /** Applies one of the group's records. This is the only way to change persistent state. */
     void apply(ConsumerGroupRecord record);
 
-    /** Whether the last applied record left nothing of the group, so that the state forgets it. */
+    /** Returns whether the last applied record deleted the group, so that the state can discard it. */
     boolean isGone();
 
     void classicJoin(Turn turn, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply);
@@ -28,6 +28,9 @@ public non-sealed interface ConsumerGroup extends Group {
     void classicHeartbeat(
             Turn turn, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply);
 
-    /** A member leaves, of either protocol (LeaveGroup, also by an administrator); NONE or why not. */
+    /**
+     * Removes a member of either protocol for a LeaveGroup request, which may come from an administrator. Returns the
+     * error code.
+     */
     Errors classicLeave(Turn turn, MemberIdentity member, RequestInfo from);
 }

@@ -3,20 +3,21 @@ package io.braid.broker.group;
 import io.braid.protocol.message.ByteWriter;
 
 /**
- * A record of a group of KIP-848; its kinds are in {@code group.consumer}. Records of one type and key supersede each other.
+ * A record of a consumer group (KIP-848), implemented in {@code group.consumer}. A record supersedes earlier ones with
+ * the same type and key.
  */
 public non-sealed interface ConsumerGroupRecord extends GroupRecord {
-    /** The record types from here to 127 are those of {@link ConsumerProtocol}. */
+    /** Record types from this value to 127 belong to {@link ConsumerProtocol}. */
     byte FIRST_TYPE = 16;
 
     byte type();
 
-    /** Whether it removes what the key names; then it has no value. */
+    /** Returns whether the record is a tombstone, which has no value. */
     boolean removes();
 
-    /** What follows version, type and group id in the key, such as a member id. */
+    /** Writes the part of the key after the version, type and group id, such as a member id. */
     void writeKey(ByteWriter out);
 
-    /** What follows the version in the value. Not called when it {@link #removes}. */
+    /** Writes the part of the value after the version. Not called for tombstones. */
     void writeValue(ByteWriter out);
 }

@@ -4,7 +4,7 @@ import io.braid.broker.coordinator.Reply;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 
-/** ConsumerGroupHeartbeat, which is all that a member of the consumer protocol ever says (KIP-848). */
+/** Processes ConsumerGroupHeartbeat, the only membership request of the consumer protocol (KIP-848). */
 final class ConsumerHeartbeat extends GroupCall<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private final RequestInfo from;
     private final ConsumerProtocol protocol;

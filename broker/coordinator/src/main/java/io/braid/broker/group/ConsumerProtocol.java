@@ -7,24 +7,26 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 
 /**
- * The protocol of KIP-848 as the rest of the coordinator sees it: makes groups, reads their records, and takes the
- * requests that may meet no group or one of the other protocol. One for all cores of a node: stateless or thread-safe.
+ * The coordinator's entry point to the consumer protocol (KIP-848). Creates groups, reads their records, and processes
+ * requests whose group may not exist or may be a classic group. All cores of a node share one instance, so it must be
+ * thread-safe.
  */
 public interface ConsumerProtocol {
-    /** A group without members, for {@link GroupState#apply} of the first record of a group. */
+    /** Creates an empty group, to which {@link GroupState#apply} applies the group's first record. */
     ConsumerGroup newGroup(String groupId);
 
     /**
      * Reads a record of type {@link ConsumerGroupRecord#FIRST_TYPE} or above.
      *
-     * @param key what {@link ConsumerGroupRecord#writeKey} wrote
-     * @param value what {@link ConsumerGroupRecord#writeValue} wrote, or null when the record removes
+     * @param key the output of {@link ConsumerGroupRecord#writeKey}
+     * @param value the output of {@link ConsumerGroupRecord#writeValue}, or null for a tombstone
      */
     ConsumerGroupRecord read(byte type, String groupId, ByteReader key, ByteReader value);
 
     /**
-     * ConsumerGroupHeartbeat. The group may not exist, may be a {@link ConsumerGroup}, or a {@link ClassicGroup} that is to
-     * be converted: {@link ClassicGroup#convertTo} ends it, then the records of the new group are written.
+     * Processes ConsumerGroupHeartbeat. The group may be missing, a {@link ConsumerGroup}, or a {@link ClassicGroup} to
+     * upgrade. For an upgrade, {@link ClassicGroup#convertTo} removes the old group before the new group's records are
+     * written.
      */
     void heartbeat(
             Turn turn,
@@ -32,6 +34,6 @@ public interface ConsumerProtocol {
             RequestInfo from,
             Reply<ConsumerGroupHeartbeatResponseData> reply);
 
-    /** ConsumerGroupDescribe of one group: what there is, or the error why it cannot be described. */
+    /** Returns one group's entry in a ConsumerGroupDescribe response, which may be an error. */
     DescribedGroup describe(Turn turn, String groupId);
 }

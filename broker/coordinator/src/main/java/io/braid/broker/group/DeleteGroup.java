@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteGroups for one group: it goes with its offsets, if it has no members. */
+/** Processes DeleteGroups for one group: deletes the group and its offsets if it has no members. */
 final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
     DeleteGroup(String groupId, Reply<DeletableGroupResult> reply) {
         super(groupId, groupId, reply);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetDelete (KIP-496): removes offsets of topics that no member of the group subscribes to. */
+/** Processes OffsetDelete (KIP-496): deletes offsets of topics to which no member subscribes. */
 final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDeleteResponseData> {
     private final Predicate<String> mayRead;
 

@@ -4,7 +4,7 @@ import io.braid.broker.coordinator.Reply;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupDescribe for one group. */
+/** Processes ConsumerGroupDescribe for one group. */
 final class DescribeConsumerGroup extends GroupCall<String, DescribedGroup> {
     private final ConsumerProtocol protocol;
 

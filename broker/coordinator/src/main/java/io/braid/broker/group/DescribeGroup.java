@@ -6,9 +6,11 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeGroups for one group of the classic protocol, or one that has only offsets. */
+/** Processes DescribeGroups for one classic group, or for a group that has only offsets. */
 final class DescribeGroup extends GroupCall<String, DescribedGroup> {
-    /** From here on a group that does not exist is an error (KIP-1043); before it is dead. */
+    /**
+     * The first version that returns an error for an unknown group (KIP-1043). Earlier versions report the state Dead.
+     */
     private static final int NOT_FOUND = 6;
 
     private static final String DEAD = "Dead";

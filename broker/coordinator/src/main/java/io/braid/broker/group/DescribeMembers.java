@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeGroupMembers: a group of any protocol, or one that has only offsets, with some of its members. */
+/**
+ * Processes DescribeGroupMembers: returns a summary and a page of members for a group of any protocol, or a group that
+ * has only offsets.
+ */
 final class DescribeMembers extends GroupCall<GroupMembersRequest, GroupMembersResponse> {
     private static final int MAX_MEMBERS = 1000;
 

@@ -5,14 +5,14 @@ import io.braid.broker.transaction.TransactionEnd;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A transaction was committed or aborted: so are the offsets that groups of this partition have pending for its producer. */
+/** Commits or aborts a producer's pending offsets in all groups of this partition when its transaction ends. */
 record EndOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupRequest {
     EndOffsets {
         Objects.requireNonNull(end);
         Objects.requireNonNull(reply);
     }
 
-    /** It is about all groups of the partition. */
+    /** Returns "", because the request applies to all groups of the partition. */
     @Override
     public String groupId() {
         return "";
@@ -32,7 +32,7 @@ record EndOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupReque
                     && !CommitOrder.isSuperseded(turn, pending)) {
                 GroupOffsets offsets = turn.state().offsets(pending.groupId());
                 if (offsets != null && !offsets.has(pending.topic(), pending.topicId())) {
-                    turn.removeOffsets(pending.groupId(), pending.topic()); // of a topic that had the name before
+                    turn.removeOffsets(pending.groupId(), pending.topic()); // offsets of a deleted topic with the same name
                 }
                 turn.write(new OffsetCommitted(
                         pending.groupId(),

@@ -4,10 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers for a while which transactions have ended, so that offsets that were on their way to the group meanwhile do not stay pending for ever. Owned by the core's thread.
+ * Remembers recently ended transactions, so that an offset commit that was in flight at the time does not stay pending
+ * forever. Owned by the core's thread.
  */
 final class EndedTransactions {
-    /** After this a commit that was allowed to join is not taken any more; ends are remembered for longer. */
+    /**
+     * A commit is rejected this long after its partition was added to the transaction. Ended transactions are
+     * remembered for longer.
+     */
     static final long JOIN_VALID_MS = 10_000;
 
     private static final long REMEMBERED_MS = 3 * JOIN_VALID_MS;

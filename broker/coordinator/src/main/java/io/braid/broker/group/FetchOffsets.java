@@ -14,8 +14,9 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * OffsetFetch for one group: of the partitions named, or of all that have an offset. A partition without one has offset -1
- * and no error. Who asks for stable offsets is told to come again while an open transaction may change one (KIP-447).
+ * Processes OffsetFetch for one group, for the requested partitions or for all that have an offset. A partition without
+ * an offset returns -1 and no error. A request for stable offsets gets a retriable error while an open transaction may
+ * change the offset (KIP-447).
  */
 final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchResponseGroup> {
     private static final int TOPIC_IDS = 10;
@@ -34,8 +35,8 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     }
 
     /**
-     * @param mayDescribe whether the caller may know of the topic of that name
-     * @param stable no offset that an open transaction may change
+     * @param mayDescribe tests whether the caller may describe a topic
+     * @param stable whether to reject offsets that an open transaction may change
      */
     FetchOffsets(
             OffsetFetchRequestGroup request,

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The layout of the first releases, written below {@code metadata.version} 3. A key is version, type, group id and what else
- * names the record; a value is version, fields, tagged fields.
+ * The record layout of the first releases, written while {@code metadata.version} is below 3. A key holds the version,
+ * type, group id and any further identifiers; a value holds the version, fields and tagged fields.
  */
 final class FirstLayout implements RecordLayout<GroupRecord> {
     private static final byte VERSION = 0;
@@ -22,16 +22,16 @@ final class FirstLayout implements RecordLayout<GroupRecord> {
     private final ConsumerProtocol consumerProtocol;
     private final Supplier<ClusterImage> image;
 
-    /** @param image names the topics, of which the log has ids only */
+    /** @param image resolves topic names, because this layout stores only topic ids */
     FirstLayout(ConsumerProtocol consumerProtocol, Supplier<ClusterImage> image) {
         this.consumerProtocol = consumerProtocol;
         this.image = image;
     }
 
     /**
-     * Whether a key is of this layout. Only that of a classic group begins as a key of {@link KafkaLayout} does, that of a
-     * commit: 0, 1. What follows is the length of the group id, here in a varint and there in two bytes; a key of Kafka's is
-     * longer by a topic and a partition than the one can say, whatever the id.
+     * Returns whether a key uses this layout. The only ambiguous prefix is 0, 1, which starts both a classic group key
+     * here and an offset commit key in {@link KafkaLayout}. The group id's length follows, as a varint here and as two
+     * bytes there. Kafka's key also holds a topic and a partition, so it is always longer than the varint implies.
      */
     static boolean wrote(byte[] key) {
         if (key.length < 3 || key[0] != VERSION) {
@@ -41,7 +41,7 @@ final class FirstLayout implements RecordLayout<GroupRecord> {
             return key[1] == OFFSET || key[1] >= ConsumerGroupRecord.FIRST_TYPE;
         }
         if (key[2] < 0) {
-            return true; // a varint that goes on; Kafka's length would be negative
+            return true; // a multi-byte varint; Kafka's length would be negative
         }
         return key.length == 3 + key[2];
     }
@@ -123,7 +123,7 @@ final class FirstLayout implements RecordLayout<GroupRecord> {
 
     // ---- reading
 
-    /** Null also for an offset of a topic that is gone: an id has no other name later. */
+    /** Also returns null for an offset of a deleted topic, because topic ids are never reused. */
     @Override
     public GroupRecord read(byte[] key, byte[] value) {
         ByteReader keyIn = new ByteReader(key);

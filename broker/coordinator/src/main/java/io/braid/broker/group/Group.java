@@ -7,26 +7,26 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group with members, or that had some. Committed offsets are not in here ({@link GroupOffsets}): a group that has only
- * those has no object of this type.
+ * A group that has or had members. Committed offsets are stored separately ({@link GroupOffsets}), so a group with only
+ * offsets has no instance of this type.
  *
- * <p>Owned by the thread of its core.
+ * <p>Owned by the core's thread.
  */
 public sealed interface Group permits ClassicGroup, ConsumerGroup {
-    /** {@link #nextDeadlineMs} of a group that waits for nothing. */
+    /** The value of {@link #nextDeadlineMs} when no timeout is pending. */
     long NEVER = Long.MAX_VALUE;
 
     String groupId();
 
     GroupType type();
 
-    /** As ListGroups and DescribeGroups name it, such as "Stable". */
+    /** Returns the state as ListGroups and DescribeGroups report it, such as "Stable". */
     String stateName();
 
-    /** "consumer" for groups of consumers, whatever else for others, "" when unknown. */
+    /** Returns the protocol type: "consumer" for consumers, or "" if unknown. */
     String protocolType();
 
-    /** How its members come to their partitions, as descriptions name it; "" while there is no such thing. */
+    /** Returns the name of the assignor in use, or "" if there is none. */
     String assignor();
 
     int memberCount();
@@ -35,57 +35,60 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     long bytes();
 
     /**
-     * Members with what they have, in an order that stays while they do.
+     * Returns members and their assignments, in an order that is stable while membership does not change.
      *
-     * @param from so many are left out
-     * @param max no more than these
+     * @param from the number of members to skip
+     * @param max the maximum number of members to return
      */
     List<Holding> holdings(int from, int max);
 
-    /** Whether it has no members, so that it may be deleted and offsets may be committed by anyone. */
+    /** Returns whether the group has no members, in which case it may be deleted and any client may commit offsets. */
     boolean isEmpty();
 
-    /** Whether somebody is about to come in, so that the group must not be forgotten although it is empty. */
+    /** Returns whether a member is about to join, in which case the group must be kept even if it is empty. */
     boolean isWaiting();
 
-    /** Since when it has been empty, in ms since 1970; offsets expire no earlier than their retention after it. */
+    /** Returns when the group became empty, in epoch milliseconds. Offset retention starts no earlier than this. */
     long emptySinceMs();
 
-    /** Whether members consume the topic, so that its offsets neither expire nor may be deleted. */
+    /** Returns whether any member subscribes to the topic, in which case its offsets cannot expire or be deleted. */
     boolean isSubscribedTo(Uuid topicId, String topicName);
 
     /**
-     * Whether the offsets may be committed, by the rules of the protocol; a commit of a member counts as its heartbeat.
+     * Validates an offset commit. A member's commit also counts as a heartbeat.
      *
-     * @param generationOrEpoch generation of the classic protocol, member epoch of KIP-848; negative for none
-     * @return NONE, or why not
+     * @param generationOrEpoch the classic generation or the member epoch (KIP-848); negative for none
+     * @return NONE, or the reason for rejecting the commit
      */
     Errors checkCommit(String memberId, String instanceId, int generationOrEpoch, short version, long nowMs);
 
     /**
-     * Whether the member may still commit offsets of a partition in an epoch that {@link #checkCommit} finds outdated, because
-     * it has had the partition since then (KIP-1251).
+     * Returns whether the member may commit a partition's offset with an epoch that {@link #checkCommit} considers
+     * stale, because it has owned the partition since that epoch (KIP-1251).
      */
     boolean mayCommitSince(String memberId, int generationOrEpoch, Uuid topicId, int partition);
 
-    /** Whether the member may see committed offsets (KIP-848); a null member id means that no member asks. */
+    /** Validates an offset fetch (KIP-848). The member id is null if the caller is not a member. */
     Errors checkFetch(String memberId, int memberEpoch, long nowMs);
 
-    /** When it has to be woken, ms since 1970: no later than anything is due, perhaps earlier; {@link #NEVER} for never. */
+    /**
+     * Returns when {@link #onDeadline} must run next, in epoch milliseconds, or {@link #NEVER}. The result may be
+     * early, but is never late.
+     */
     long nextDeadlineMs();
 
-    /** Does what is due at the turn's time, which may be nothing. */
+    /** Processes expired timeouts, if any. */
     void onDeadline(Turn turn);
 
-    /** The state was loaded: clients get their full session from here on. */
+    /** Starts a full session timeout for every member after the state has been loaded. */
     void onLoaded(long nowMs);
 
-    /** Answers every client that waits with {@code error}: the group goes elsewhere, or away. */
+    /** Fails all waiting requests with {@code error}, because the group is moving or being removed. */
     void failWaiting(Turn turn, Errors error);
 
-    /** Writes the records that remove the group from the log; its offsets stay. Only while {@link #isEmpty}. */
+    /** Writes the group's tombstones, but keeps its offsets. The group must be empty. */
     void remove(Turn turn);
 
-    /** The fewest records that make the group as it is when applied in order. */
+    /** Emits the minimal sequence of records that rebuilds the group. */
     void snapshot(Consumer<GroupRecord> records);
 }

@@ -5,10 +5,10 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A client's request to one group. Immutable; used once.
+ * A client request for one group. Immutable; used once.
  *
- * @param <Q> what it asks
- * @param <R> the answer
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 abstract class GroupCall<Q, R> implements GroupRequest {
     private final String groupId;

@@ -9,14 +9,14 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What the groups of this broker are like at one moment, for metrics. Immutable.
+ * A snapshot of this broker's groups, for metrics. Immutable.
  *
- * @param groups number of groups by type and state
- * @param lags records between committed offset and high watermark, by group and topic; at most {@link #MAX_LAGS}
- * @param unmeasured groups that have further topics, whose leaders did not all answer
+ * @param groups the number of groups by type and state
+ * @param lags the lag in records by group and topic; at most {@link #MAX_LAGS} entries
+ * @param unmeasured the groups whose lag is incomplete because some partition leaders did not respond
  */
 public record GroupCensus(Map<Kind, Long> groups, List<Lag> lags, Set<String> unmeasured) {
-    /** Group and topic pairs whose lag is measured; further ones are left out. */
+    /** The maximum number of group and topic pairs whose lag is measured. */
     public static final int MAX_LAGS = 1000;
 
     public GroupCensus {
@@ -25,7 +25,7 @@ public record GroupCensus(Map<Kind, Long> groups, List<Lag> lags, Set<String> un
         unmeasured = Set.copyOf(unmeasured);
     }
 
-    /** Type and state, as ListGroups names them. */
+    /** A group type and state, as ListGroups reports them. */
     public record Kind(String type, String state) {
         public Kind {
             Objects.requireNonNull(type);
@@ -33,7 +33,7 @@ public record GroupCensus(Map<Kind, Long> groups, List<Lag> lags, Set<String> un
         }
     }
 
-    /** How far a group is behind in a topic, over the partitions that it has committed offsets of. */
+    /** A group's lag in a topic, summed over the partitions with a committed offset. */
     public record Lag(String group, String topic, long records) {
         public Lag {
             Objects.requireNonNull(group);
@@ -41,13 +41,14 @@ public record GroupCensus(Map<Kind, Long> groups, List<Lag> lags, Set<String> un
         }
     }
 
-    /** One group as its partition's thread sees it: its kind, and the offsets whose lag is to be measured. */
+    /** One group as read on its partition's thread, with the offsets whose lag will be measured. */
     record Counted(String groupId, Kind kind, List<Committed> offsets) {}
 
-    /** A committed offset. */
     record Committed(Uuid topicId, int partition, long offset) {}
 
-    /** Counts the groups of a partition, with at most {@code maxOffsets} of their offsets. The partition's thread. */
+    /**
+     * Reads the groups of a partition and at most {@code maxOffsets} of their offsets. Runs on the partition's thread.
+     */
     static List<Counted> count(GroupState state, int maxOffsets) {
         List<Counted> counted = new ArrayList<>();
         int left = maxOffsets;

@@ -21,12 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Takes the census: counts the groups on their threads, then asks the leaders of the data for high watermarks, each of them
- * once. Where one of a topic's partitions has no leader, or its leader does not answer, there is no lag of that topic rather
- * than one that is too small.
+ * Collects group metrics: reads the groups on their partitions' threads, then requests high watermarks once from each
+ * leader. If a partition has no leader or its leader does not respond, the topic's lag is omitted rather than
+ * underreported.
  */
 final class GroupCensusTaker {
-    /** Committed offsets of one partition of the offsets topic that are compared with high watermarks. */
+    /** The maximum number of offsets per offsets partition whose lag is measured. */
     private static final int MAX_OFFSETS = 2000;
 
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
@@ -35,14 +35,14 @@ final class GroupCensusTaker {
         this.partitions = partitions;
     }
 
-    /** Completes on any thread; fails while a partition is being loaded. */
+    /** Completes on any thread. Fails while a partition is loading. */
     CompletableFuture<GroupCensus> take(HighWatermarks leaders) {
         return partitions
                 .inspectFitting(core -> GroupCensus.count(core.state(), MAX_OFFSETS))
                 .thenCompose(counted -> measure(counted, leaders));
     }
 
-    /** The lag of one group in one topic while it is summed up. */
+    /** Accumulates the lag of one group in one topic. */
     private static final class Sum {
         final String group;
         final String topic;
@@ -68,7 +68,7 @@ final class GroupCensusTaker {
         }
     }
 
-    /** A committed offset and the sum that it counts for. */
+    /** A committed offset and the sum to which its lag is added. */
     private record Asked(TopicImage topic, Committed committed, Sum sum) {
         Partition partition() {
             return Partition.forLag(topic, committed.partition(), committed.offset());

@@ -1,12 +1,12 @@
 package io.braid.broker.group;
 
 /**
- * Settings of groups of the classic protocol and of offsets; those of the consumer protocol are its own.
+ * Settings of classic groups and offsets. The consumer protocol has separate settings.
  *
  * @param minSessionTimeoutMs group.min.session.timeout.ms
  * @param maxSessionTimeoutMs group.max.session.timeout.ms
  * @param initialRebalanceDelayMs group.initial.rebalance.delay.ms
- * @param maxSize group.max.size, members of a group
+ * @param maxSize group.max.size, the maximum number of members
  * @param offsetsRetentionMs offsets.retention.minutes, in ms
  * @param offsetsCheckIntervalMs offsets.retention.check.interval.ms
  * @param maxOffsetMetadataLength offset.metadata.max.bytes, which Kafka counts in characters (UTF-16)

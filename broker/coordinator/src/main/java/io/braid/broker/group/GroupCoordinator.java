@@ -47,15 +47,17 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The groups that this broker coordinates, for the handlers of requests: each goes to the partition of its group.
+ * The request handlers' entry point to the groups that this broker coordinates. Routes each request to its group's
+ * partition.
  *
- * <p>Thread-safe; nothing blocks. A future completes on any thread, with the exception of a Kafka error when the whole
- * request failed: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE may be tried again.
+ * <p>Thread-safe and non-blocking. Futures complete on any thread. If the entire request fails, the future fails with
+ * the exception of a Kafka error; NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS and COORDINATOR_NOT_AVAILABLE are
+ * retriable.
  */
 public final class GroupCoordinator {
-    /** Version of TxnOffsetCommit from which on clients do not announce it (KIP-890). */
+    /** The first TxnOffsetCommit version whose clients skip AddOffsetsToTxn (KIP-890). */
     private static final int JOINS_BY_COMMITTING = 5;
-    /** Groups that are looked at for a page, over all partitions. */
+    /** The number of groups scanned per page, across all partitions. */
     public static final int GROUPS_A_PAGE = 10_000;
 
     private static final int MIN_GROUPS_A_PART = 100;
@@ -85,9 +87,9 @@ public final class GroupCoordinator {
         this.clockMs = clockMs;
     }
 
-    // ---- where
+    // ---- coordinator lookup
 
-    /** Finds the coordinators of groups, one for each id, for clients of a listener; makes the offsets topic if need be. */
+    /** Finds the coordinator of each group for clients of a listener. Creates the offsets topic if necessary. */
     public CompletableFuture<List<Coordinator>> find(List<String> groupIds, String listener) {
         return offsetsTopic.find(groupIds, listener);
     }
@@ -120,7 +122,7 @@ public final class GroupCoordinator {
     /**
      * Commits offsets.
      *
-     * @param mayRead whether the caller may read the topic of that name
+     * @param mayRead tests whether the caller may read a topic
      */
     public CompletableFuture<OffsetCommitResponseData> commit(
             OffsetCommitRequestData request, RequestInfo from, Predicate<String> mayRead) {
@@ -139,10 +141,10 @@ public final class GroupCoordinator {
     }
 
     /**
-     * Reads committed offsets of one group.
+     * Reads the committed offsets of one group.
      *
-     * @param mayDescribe whether the caller may know of the topic of that name
-     * @param stable no offset that an open transaction may change: UNSTABLE_OFFSET_COMMIT in its place
+     * @param mayDescribe tests whether the caller may describe a topic
+     * @param stable whether to return UNSTABLE_OFFSET_COMMIT for offsets that an open transaction may change
      */
     public CompletableFuture<OffsetFetchResponseGroup> fetch(
             OffsetFetchRequestGroup request, RequestInfo from, Predicate<String> mayDescribe, boolean stable) {
@@ -150,9 +152,9 @@ public final class GroupCoordinator {
     }
 
     /**
-     * Commits offsets in a producer's transaction, which the group's partition joins.
+     * Adds the group's offsets partition to a producer's transaction and commits offsets in it.
      *
-     * @param mayRead whether the caller may read the topic of that name
+     * @param mayRead tests whether the caller may read a topic
      */
     public CompletableFuture<TxnOffsetCommitResponseData> commitInTransaction(
             TxnOffsetCommitRequestData request, RequestInfo from, Predicate<String> mayRead) {
@@ -172,7 +174,10 @@ public final class GroupCoordinator {
                                 forCommitter(joined.error()).exception()));
     }
 
-    /** What passes is COORDINATOR_LOAD_IN_PROGRESS: upon it producers send the commit again without looking for another coordinator. */
+    /**
+     * Maps transient errors to COORDINATOR_LOAD_IN_PROGRESS, on which producers retry without looking up the
+     * coordinator again.
+     */
     private static Errors forCommitter(Errors error) {
         return switch (error) {
             case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
@@ -188,7 +193,7 @@ public final class GroupCoordinator {
     /**
      * Deletes committed offsets.
      *
-     * @param mayRead whether the caller may read the topic of that name
+     * @param mayRead tests whether the caller may read a topic
      */
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, Predicate<String> mayRead) {
@@ -197,13 +202,16 @@ public final class GroupCoordinator {
 
     // ---- administration
 
-    /** The groups of all partitions that this broker leads; COORDINATOR_LOAD_IN_PROGRESS while one of them is loaded. */
+    /**
+     * Lists the groups of all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is
+     * loading.
+     */
     public CompletableFuture<List<ListedGroup>> list(Collection<String> states, Collection<String> types) {
         GroupListing listing = GroupListing.of(states, types);
         return partitions.inspectFitting(core -> listing.of(core.state()));
     }
 
-    /** The next of these groups, in the order of their ids. */
+    /** Returns the next page of this broker's groups, ordered by id. */
     public CompletableFuture<GroupsPageResponse> page(GroupsPageRequest request) {
         GroupListing listing = GroupListing.of(request.states(), request.types());
         int each = Math.max(MIN_GROUPS_A_PART, GROUPS_A_PAGE / Math.max(1, partitions.count()));
@@ -213,15 +221,15 @@ public final class GroupCoordinator {
                 .thenApply(GroupsPart::join);
     }
 
-    /** A group with some of its members; GROUP_ID_NOT_FOUND in the answer. */
+    /** Returns a group with a page of its members. An unknown group yields GROUP_ID_NOT_FOUND in the response. */
     public CompletableFuture<GroupMembersResponse> members(GroupMembersRequest request) {
         return ask(reply -> new DescribeMembers(request, reply));
     }
 
     /**
-     * What is known of a group's partitions from a place on.
+     * Returns a group's offsets and assignments, starting at a cursor.
      *
-     * @param max partitions that are looked at
+     * @param max the number of partitions to scan
      * @param visible selects the topics to include, by name
      */
     public CompletableFuture<GroupStretch> stretch(

@@ -18,8 +18,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The coordinator of the groups in one partition of {@code __consumer_offsets}: pure, single-threaded, deterministic. Owned by the
- * thread of the partition's shard.
+ * The group coordinator's state machine for one partition of {@code __consumer_offsets}: pure, single-threaded and
+ * deterministic. Owned by the thread of the partition's shard.
  */
 public final class GroupCore implements CoordinatorCore<GroupRecord, GroupRequest> {
     private final GroupIds ids;
@@ -35,7 +35,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         this(consumerProtocol, config, ids, CoordinatorMemory.unlimited().open(), count -> {});
     }
 
-    /** @param rebalances told how many ended, after each turn in which some did; for what is measured */
+    /** @param rebalances receives the number of rebalances that a step completed, if any, for metrics */
     GroupCore(
             ConsumerProtocol consumerProtocol,
             GroupConfig config,
@@ -56,7 +56,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         state.updateAccount(forgetDeadline);
     }
 
-    /** Members have a full session from now on. */
+    /** Starts a full session timeout for every member. */
     @Override
     public void onLoaded(long nowMs) {
         lastMs = Math.max(lastMs, nowMs);
@@ -74,7 +74,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return turn.decision().answers();
     }
 
-    /** The fewest records that make this state when applied in order. */
+    /** Emits the minimal sequence of records that rebuilds this state. */
     public void snapshot(Consumer<GroupRecord> records) {
         state.snapshot(records);
     }
@@ -89,7 +89,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return done(turn);
     }
 
-    /** Expired sessions, rebalances that waited long enough, offsets past their retention. */
+    /** Processes session timeouts, rebalance timeouts and offset expiry. */
     @Override
     public Decision<GroupRecord, GroupRequest> tick(ClusterImage image, long nowMs) {
         Turn turn = turn(image, nowMs);
@@ -101,14 +101,14 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return done(turn);
     }
 
-    /** Topics were deleted: the offsets committed for them go too. */
+    /** Deletes the committed offsets of deleted topics. */
     public Decision<GroupRecord, GroupRequest> onTopicsDeleted(
             Collection<TopicImage> topics, ClusterImage image, long nowMs) {
         Turn turn = turn(image, nowMs);
         Map<String, Uuid> deleted = new HashMap<>();
         topics.forEach(topic -> deleted.put(topic.name(), topic.id()));
         state.offsetsByGroup().forEach((groupId, offsets) -> {
-            // Both may be very many, seldom together.
+            // Either set can be huge, but rarely both, so iterate over the smaller one.
             Collection<String> fewer = offsets.topicCount() < deleted.size() ? offsets.topics() : deleted.keySet();
             for (String topic : fewer) {
                 if (deleted.containsKey(topic) && offsets.has(topic, deleted.get(topic))) {
@@ -124,9 +124,9 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return Math.min(deadlines.nextMs(), expiry.nextMs());
     }
 
-    // ---- looking
+    // ---- queries
 
-    /** The groups that have an object; those with offsets only are in {@link #state}. */
+    /** Returns the groups, except those that have only offsets; see {@link #state} for these. */
     public Collection<Group> groups() {
         return state.groups();
     }

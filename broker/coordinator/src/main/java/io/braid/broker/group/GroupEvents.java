@@ -2,7 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorEvents;
 
-/** Told of what is measured. Thread-safe. */
+/** Receives the metrics events of the group coordinator. Thread-safe. */
 public interface GroupEvents extends CoordinatorEvents {
     GroupEvents NONE = new GroupEvents() {
         @Override
@@ -15,7 +15,7 @@ public interface GroupEvents extends CoordinatorEvents {
         public void loaded(long records, long millis) {}
     };
 
-    /** An OffsetCommit was answered, {@code nanos} after it came in. */
+    /** Called when an OffsetCommit completes, {@code nanos} after it arrived. */
     void committed(int offsets, long nanos);
 
     void rebalanced(int count);

@@ -2,9 +2,9 @@ package io.braid.broker.group;
 
 import org.apache.kafka.common.Uuid;
 
-/** The only random source of a core. */
+/** Generates ids. This is a core's only source of randomness. */
 @FunctionalInterface
 public interface GroupIds {
-    /** A new id, different from all others. */
+    /** Returns a new unique id. */
     Uuid next();
 }

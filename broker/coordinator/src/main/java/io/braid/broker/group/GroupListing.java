@@ -11,22 +11,22 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /**
- * Which groups ListGroups asks for (KIP-518, KIP-848). Names are compared without regard to case. Immutable.
+ * The filters of a ListGroups request (KIP-518, KIP-848). Names are compared case-insensitively. Immutable.
  *
- * @param states states, none for all
- * @param types types, none for all
+ * @param states the states to match, or empty for all
+ * @param types the types to match, or empty for all
  */
 record GroupListing(Set<String> states, Set<String> types) {
     static GroupListing of(Collection<String> states, Collection<String> types) {
         return new GroupListing(lower(states), lower(types));
     }
 
-    /** The groups of a core that fit, by id. */
+    /** Returns the matching groups, ordered by id. */
     List<ListedGroup> of(GroupState state) {
         return of(state, state.groupIds());
     }
 
-    /** Those of some ids that fit. */
+    /** Returns the matching groups among {@code groupIds}. */
     List<ListedGroup> of(GroupState state, Collection<String> groupIds) {
         List<ListedGroup> found = new ArrayList<>();
         for (String groupId : groupIds) {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The committed offsets of one group, by topic name and partition, as the log has them. They belong to the topic that had
- * the name then: one that is created anew under it starts without any. Owned by the core's thread.
+ * The committed offsets of one group, by topic name and partition. Offsets are tied to the topic id, so a topic that is
+ * recreated under the same name starts without any. Owned by the core's thread.
  */
 final class GroupOffsets {
     // Estimated heap of the object and its entries in the maps of the state, of a topic, of a topic's map, and of an
@@ -29,7 +29,6 @@ final class GroupOffsets {
         bytes = GROUP_BYTES + 2 * Footprint.of(groupId);
     }
 
-    /** Told of each offset. */
     @FunctionalInterface
     interface Visitor {
         void visit(String topic, Uuid topicId, int partition, CommittedOffset offset);
@@ -39,19 +38,22 @@ final class GroupOffsets {
         return byTopic.isEmpty();
     }
 
-    /** Whether there are offsets of the very topic, not of one before it. */
+    /** Returns whether there are offsets for this topic id, as opposed to an earlier topic with the same name. */
     boolean has(String topic, Uuid topicId) {
         TopicOffsets of = byTopic.get(topic);
         return of != null && of.isOf(topicId);
     }
 
-    /** The offset, or null. */
+    /** Returns the offset, or null if there is none. */
     CommittedOffset get(String topic, Uuid topicId, int partition) {
         TopicOffsets of = byTopic.get(topic);
         return of != null && of.isOf(topicId) ? of.get(partition) : null;
     }
 
-    /** Keeps an offset; those of another topic that had the name before go. How many more there are now. */
+    /**
+     * Stores an offset and drops those of an earlier topic with the same name. Returns the change in the number of
+     * offsets.
+     */
     int put(String topic, Uuid topicId, int partition, CommittedOffset offset) {
         int gone = 0;
         TopicOffsets of = byTopic.get(topic);
@@ -67,7 +69,7 @@ final class GroupOffsets {
         return (previous == null ? 1 : 0) - gone;
     }
 
-    /** Whether the partition had one. */
+    /** Removes an offset and returns whether it existed. */
     boolean remove(String topic, int partition) {
         TopicOffsets of = byTopic.get(topic);
         CommittedOffset removed = of == null ? null : of.remove(partition);
@@ -113,17 +115,16 @@ final class GroupOffsets {
         return container + OFFSET_BYTES + Footprint.ofRepeatedNames(idLength + topic.length());
     }
 
-    /** Topics that have offsets. */
     int topicCount() {
         return byTopic.size();
     }
 
-    /** Their names in ascending order. */
+    /** Returns the names of the topics with offsets, in ascending order. */
     List<String> topics() {
         return List.copyOf(byTopic.keySet());
     }
 
-    /** The same from a name on: a view, to be looked through before anything changes. */
+    /** Returns the topic names from {@code name} on, as a view that is valid until the next change. */
     Set<String> topicsFrom(String name) {
         return byTopic.tailMap(name, true).keySet();
     }
@@ -135,7 +136,7 @@ final class GroupOffsets {
         }
     }
 
-    /** Visits the partitions of a topic in ascending order; the visitor may remove what it is told of. */
+    /** Visits the partitions of a topic in ascending order. The visitor may remove the current offset. */
     void forEach(String topic, Visitor visitor) {
         TopicOffsets of = byTopic.get(topic);
         if (of != null) {

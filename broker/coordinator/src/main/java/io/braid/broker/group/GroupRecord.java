@@ -1,6 +1,6 @@
 package io.braid.broker.group;
 
-/** What is written to {@code __consumer_offsets}: something that has happened to a group. Immutable. */
+/** A record of {@code __consumer_offsets}, which describes a change to a group. Immutable. */
 public sealed interface GroupRecord
         permits OffsetCommitted,
                 OffsetRemoved,

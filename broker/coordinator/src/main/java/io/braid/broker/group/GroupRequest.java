@@ -2,11 +2,14 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorRequest;
 
-/** Something asked of one group: a request of a client, or the result of a computation. */
+/** An operation on one group: a client request or the result of a computation. */
 public interface GroupRequest extends CoordinatorRequest {
     String groupId();
 
-    /** Decides it, once. All effects go through the turn, except that waiting clients and timers are kept in the group. */
+    /**
+     * Processes the request, once. All effects go through the context, except that the group itself tracks waiting
+     * requests and timeouts.
+     */
     void decide(Turn turn);
 
     @Override

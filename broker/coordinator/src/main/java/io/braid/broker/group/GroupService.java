@@ -31,17 +31,18 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Everything about groups on one node, put together. {@link #apply} is called by one thread at a time, the rest by any.
+ * Wires up the group coordinator of one node. Only one thread at a time may call {@link #apply}; all other methods are
+ * thread-safe.
  */
 public final class GroupService implements TransactionalOffsets, AutoCloseable {
     /**
-     * What the node gives.
+     * The dependencies that the node provides.
      *
-     * @param logs of the partitions of the offsets topic
-     * @param joins how offsets get into transactions
+     * @param logs returns the log of the offsets topic
+     * @param joins adds offsets partitions to transactions
      * @param timer closed with the service
      * @param clockMs the clock that the shard threads use
-     * @param background threads for assignments
+     * @param background computes assignments
      */
     public record Node(
             int nodeId,
@@ -63,7 +64,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     private final GroupCensusTaker census;
     private final LagHistory lags = new LagHistory();
     private volatile HighWatermarks leaders =
-            (broker, partitions) -> CompletableFuture.failedFuture(new IOException("the node is being started"));
+            (broker, partitions) -> CompletableFuture.failedFuture(new IOException("the node is starting"));
     private boolean renewed;
 
     public GroupService(Node node, ConsumerProtocol consumerProtocol) {
@@ -130,7 +131,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         () -> answer.accept(Errors.NOT_COORDINATOR));
     }
 
-    /** Follows an image that the shards have applied, and what has changed by it. */
+    /** Applies a metadata image that the shards have already applied, with its changes. */
     public void apply(ClusterImage image, Optional<ImageChanges> changes) {
         partitions.apply(image);
         if (!renewed && image.metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS) {
@@ -143,12 +144,12 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         one -> one.decide((core, now, nowMs) -> core.onTopicsDeleted(topics, now, nowMs))));
     }
 
-    /** Says whom to ask how far partitions can be read. Nobody is asked before. */
+    /** Sets the source of high watermarks. Lag cannot be measured until this is called. */
     public void measureBy(HighWatermarks leadersOfData) {
         leaders = leadersOfData;
     }
 
-    /** Counts groups and measures their lag; fails while a partition is being loaded. Any thread; does not block. */
+    /** Counts groups and measures their lag. Fails while a partition is loading. Thread-safe and non-blocking. */
     public CompletableFuture<GroupCensus> census() {
         return census.take(leaders).thenApply(taken -> {
             lags.add(taken, System.currentTimeMillis());

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The groups and committed offsets of one partition of {@code __consumer_offsets}. {@link #apply} is the only change of
- * what outlives a restart. Owned by the core's thread.
+ * The groups and committed offsets of one partition of {@code __consumer_offsets}. Only {@link #apply} changes
+ * persistent state. Owned by the core's thread.
  */
 public final class GroupState implements CoordinatorState<GroupRecord> {
     private final ConsumerProtocol consumerProtocol;
@@ -30,7 +30,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final PendingOffsets pending;
     private final MemoryAccount memory;
 
-    /** The size of each group as the account has it. */
+    /** The size of each group as last reported to the account. */
     private final Map<String, Long> groupBytes = new HashMap<>();
 
     /** Groups whose size may have changed since {@link #updateAccount}. */
@@ -45,7 +45,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         this.config = config;
     }
 
-    /** Applies a record, in a turn or in a replay. */
+    /** Applies a record, either newly written or replayed. */
     void apply(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
             GroupOffsets of = offsets.computeIfAbsent(committed.groupId(), GroupOffsets::new);
@@ -92,8 +92,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /**
-     * Reports the changed groups to the account. Runs once per turn, so that a group that is removed and created again, as when it
-     * changes its protocol, remains charged to its user.
+     * Reports the changed groups to the account. Runs once per decision, so that a group that is removed and created
+     * again, as when it changes its protocol, remains charged to its user.
      *
      * @param removed receives the ids of groups that no longer exist
      */
@@ -120,7 +120,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         return Collections.unmodifiableCollection(groups.values());
     }
 
-    /** Ids of everything there is, with members, with offsets, or both; in ascending order. */
+    /** Returns the ids of all groups, including those with only offsets, in ascending order. */
     SortedSet<String> groupIds() {
         SortedSet<String> ids = new TreeSet<>(groups.keySet());
         ids.addAll(offsets.keySet());
@@ -128,10 +128,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /**
-     * The same ids, a few at a time.
+     * Returns a page of group ids.
      *
-     * @param prefix how they begin
-     * @param after only those behind that id
+     * @param prefix the required prefix
+     * @param after the exclusive lower bound
      */
     List<String> groupIds(String prefix, String after, int max) {
         boolean inside = after.compareTo(prefix) >= 0;
@@ -158,17 +158,17 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         return ids.hasNext() ? ids.next() : "";
     }
 
-    /** The committed offsets of a group, or null when it has none. */
+    /** Returns the committed offsets of a group, or null if it has none. */
     GroupOffsets offsets(String groupId) {
         return offsets.get(groupId);
     }
 
-    /** Offsets that open transactions have committed. */
+    /** Returns the offsets committed in open transactions. */
     PendingOffsets pending() {
         return pending;
     }
 
-    /** Offsets by group id, as they are now: a copy of the map, not of the offsets. */
+    /** Returns the offsets by group id, as a shallow copy. */
     Map<String, GroupOffsets> offsetsByGroup() {
         return new LinkedHashMap<>(offsets);
     }
@@ -199,7 +199,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         pending.snapshot(groupId, records);
     }
 
-    /** The classic group with that id, made when there is none; it is not in the log until it writes a record. */
+    /**
+     * Returns the classic group with the given id, creating it if necessary. A new group is not persistent until it
+     * writes a record.
+     */
     ClassicGroup classicFor(String groupId) {
         if (groups.get(groupId) instanceof ClassicGroup known) {
             return known;
@@ -209,13 +212,13 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         return made;
     }
 
-    /** Forgets a classic group that was never written to the log and that nobody is in. */
+    /** Discards an empty classic group that was never written to the log. */
     void forget(ClassicGroup group) {
         groups.remove(group.groupId(), group);
         onChanged(group.groupId());
     }
 
-    /** The fewest records that make this state. */
+    /** Emits the minimal sequence of records that rebuilds this state. */
     void snapshot(Consumer<GroupRecord> records) {
         keys().forEach(groupId -> snapshot(groupId, records));
     }

@@ -5,11 +5,11 @@ import io.braid.protocol.page.TopicPlace;
 import java.util.List;
 
 /**
- * What a group's partition of the offsets topic knows about a stretch of topics and partitions. Immutable, for any thread.
+ * A group's committed offsets in a range of topic partitions, with its members' assignments. Immutable.
  *
- * @param topics that have offsets in the stretch, ascending by name
- * @param holdings of all members, of whatever topics
- * @param end where the stretch ends; {@link TopicPlace#START} when no offsets are behind it
+ * @param topics the topics with offsets in the range, ordered by name
+ * @param holdings the assignments of all members, not limited to the range
+ * @param end the end of the range, or {@link TopicPlace#START} if no offsets follow
  */
 public record GroupStretch(List<Committed> topics, List<Holding> holdings, TopicPlace end) {
     public GroupStretch {
@@ -18,11 +18,11 @@ public record GroupStretch(List<Committed> topics, List<Holding> holdings, Topic
     }
 
     /**
-     * Committed offsets of a topic.
+     * The committed offsets of a topic.
      *
-     * @param partitions ascending
-     * @param offsets one for each of them
+     * @param partitions in ascending order
+     * @param offsets one per partition
      */
-    @SuppressWarnings("ArrayRecordComponent") // never changed, nor compared
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record Committed(TopicImage topic, int[] partitions, long[] offsets) {}
 }

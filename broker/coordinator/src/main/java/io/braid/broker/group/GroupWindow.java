@@ -15,23 +15,26 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The partitions of a group in one page: those that have a committed offset or a member, in the order of topics and partitions. It costs
- * its own size, and a look at each topic that a member has. Used by one thread.
+ * One page of the partitions for which a group has a committed offset or an owner, ordered by topic and partition. The
+ * cost is proportional to the page size plus the number of topics assigned to each member. Not thread-safe.
  */
 public final class GroupWindow {
     private static final int NONE = GroupPartitionsResponse.NONE;
-    /** Comes before all characters that names have, and is none of them: a name with it behind is the next one's lower bound. */
+    /**
+     * Sorts before every character that is legal in a topic name, so appending it gives a lower bound for the next
+     * name.
+     */
     private static final char BEHIND = '!';
 
     /**
      * A partition of the page.
      *
-     * @param committed offset, or -1
-     * @param member index in the holdings of the stretch, or -1
+     * @param committed the committed offset, or -1
+     * @param member the index of the owner among the member assignments, or -1
      */
     public record Row(TopicImage topic, int partition, long committed, int member) {}
 
-    /** What members have of one topic. */
+    /** The partitions of one topic that are assigned to a member. */
     private record Held(int member, PartitionRanges partitions) {}
 
     /** A topic that may be in the page. */
@@ -49,22 +52,21 @@ public final class GroupWindow {
     private final int max;
     private final TreeMap<String, Candidate> candidates = new TreeMap<>();
     private final List<Row> rows = new ArrayList<>();
-    private long size; // partitions of all candidates from the beginning of the page on
-    private boolean more; // topics behind the candidates
+    private long size; // partitions of all candidates, from the start of the page
+    private boolean more; // whether topics follow the candidates
     private TopicPlace next = TopicPlace.START;
 
-    /** @param max partitions that are looked at */
     private GroupWindow(TopicPlace from, int max) {
         this.from = from;
         this.max = max;
     }
 
     /**
-     * Makes a page.
+     * Builds a page.
      *
-     * @param stretch what the group's partition of the offsets topic told for the same place, size and visible topics
-     * @param max partitions that are looked at
-     * @param visible which topics may be shown, by name
+     * @param stretch the coordinator's result for the same cursor, size and visible topics
+     * @param max the number of partitions to scan
+     * @param visible selects the topics to include, by name
      */
     public static GroupWindow of(
             GroupStretch stretch, TopicPlace from, int max, ClusterImage image, Predicate<String> visible) {
@@ -110,7 +112,7 @@ public final class GroupWindow {
         return Math.max(1, topic.partitionCount() - from.firstPartitionOf(topic.name()));
     }
 
-    /** Fills the rows, up to {@code end} at most. */
+    /** Fills the rows, stopping at {@code end}. */
     private void walk(TopicPlace end) {
         int room = max;
         String passed = from.topic();
@@ -172,7 +174,7 @@ public final class GroupWindow {
         return rows;
     }
 
-    /** Where the next page begins; {@link TopicPlace#START} when there is none. */
+    /** Returns the start of the next page, or {@link TopicPlace#START} if this is the last page. */
     public TopicPlace next() {
         return next;
     }

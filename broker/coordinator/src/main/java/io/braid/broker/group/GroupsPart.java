@@ -8,23 +8,23 @@ import java.util.List;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /**
- * What one partition of the offsets topic has for a page of groups. Immutable.
+ * One offsets partition's contribution to a page of groups. Immutable.
  *
- * @param groups those that are wanted, ascending by id
- * @param end the last id that was looked at; "" when there are no more
+ * @param groups the matching groups, ordered by id
+ * @param end the last id scanned, or "" if there are no more
  */
 record GroupsPart(List<ListedGroup> groups, String end) {
     GroupsPart {
         groups = List.copyOf(groups);
     }
 
-    /** Looks at the next {@code max} groups of a core. */
+    /** Scans the next {@code max} groups of a core. */
     static GroupsPart of(GroupState state, GroupListing listing, String prefix, String after, int max) {
         List<String> ids = state.groupIds(prefix, after, max);
         return new GroupsPart(listing.of(state, ids), ids.size() < max ? "" : ids.get(ids.size() - 1));
     }
 
-    /** All parts as a page, which goes as far as all of them do. */
+    /** Merges the parts into a page that ends where the shortest scan ended. */
     static GroupsPageResponse join(List<GroupsPart> parts) {
         String end = parts.stream()
                 .map(GroupsPart::end)

@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Heartbeat of the classic protocol: keeps the session, and tells of a rebalance. */
+/** Processes a classic Heartbeat: renews the session and notifies the member of a rebalance. */
 final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseData> {
     private final RequestInfo from;
 

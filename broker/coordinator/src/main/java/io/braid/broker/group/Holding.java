@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * A member of a group and what it has. Immutable, for any thread.
+ * A group member and its assignment. Immutable.
  *
- * @param partitions of the topics that an image knows; for a member of the classic protocol they are read from what its leader wrote,
- *     which takes its time where they are many
+ * @param partitions returns the assigned partitions of the topics in an image; for a classic member this parses the
+ *     leader's assignment, which is slow if it is large
  */
 public record Holding(GroupMember member, Function<ClusterImage, PartitionSet> partitions) {
     public Holding {

@@ -12,14 +12,14 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * JoinGroup: a member comes in, or comes back for the next generation. Answered when the rebalance is done, unless the
- * member need not take part.
+ * Processes JoinGroup: a new member joins, or an existing one rejoins for the next generation. The response waits for
+ * the rebalance, unless the join does not require one.
  */
 final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseData> {
-    /** From here on a new member is given its id before it joins (KIP-394). */
+    /** The first version in which a new member must obtain its id before it joins (KIP-394). */
     private static final int MEMBER_ID_FIRST = 4;
 
-    /** How long a new member waits at most for its first generation, as in Kafka. */
+    /** The maximum time that a new member waits for its first generation, as in Kafka. */
     private static final int NEW_MEMBER_SESSION_MS = 5 * 60_000;
 
     private final RequestInfo from;
@@ -76,7 +76,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         }
     }
 
-    // ---- who comes
+    // ---- joining
 
     private void joinNew(Turn turn, ClassicGroup group) {
         String memberId = turn.newMemberId(from.clientId());
@@ -117,8 +117,8 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     /**
-     * A static member came back, as a new process: it has the place of the old one. In a stable group nobody else notices
-     * (KIP-345), and a leader is told to leave the assignment as it is (KIP-814).
+     * Replaces a static member with its restarted instance. A stable group does not rebalance (KIP-345), and a leader
+     * is told to skip the assignment (KIP-814).
      */
     private void replace(Turn turn, ClassicGroup group, ClassicMember before, ClassicMember now) {
         boolean led = group.leader().equals(before.memberId());
@@ -142,7 +142,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         JoinGroupResponseData answer = group.rebalance().joined(now);
         return from.version() >= 9
                 ? answer.setSkipAssignment(leads)
-                : answer.setMembers(List.of()).setLeader(leaderBefore); // who does not lead does not assign
+                : answer.setMembers(List.of()).setLeader(leaderBefore); // a non-leader does not compute an assignment
     }
 
     private void rejoin(Turn turn, ClassicGroup group, ClassicMember member) {
@@ -153,7 +153,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                         && same
                         && !group.leader().equals(member.memberId()));
         if (answerable) {
-            // It lost the answer, or asks again without need.
+            // The member lost the response, or rejoined unnecessarily.
             group.heard(member, turn.nowMs());
             turn.answer(reply(), group.rebalance().joined(member));
             return;
@@ -167,13 +167,13 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         group.rebalance().prepare(turn);
     }
 
-    // ---- whether it may
+    // ---- admission
 
     private boolean hasRoom(ClassicGroup group) {
         Optional<ClassicMember> known =
                 group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
         if (group.state() == ClassicState.PREPARING) {
-            // Who has not come back yet holds no place: it may be dead.
+            // Members that have not rejoined may be dead, so they do not count toward the limit.
             return known.filter(ClassicMember::isJoining).isPresent()
                     || group.members().stream().filter(ClassicMember::isJoining).count() < config.maxSize();
         }
@@ -200,7 +200,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         return turn.admits(groupId(), from.user(), moreBytes, Growth.NEW);
     }
 
-    /** Whether there is a protocol that the member and everyone else supports. */
+    /** Returns whether the joining member shares a protocol with all other members. */
     private boolean suits(ClassicGroup group) {
         if (request().protocolType().isEmpty() || request().protocols().isEmpty()) {
             return false;

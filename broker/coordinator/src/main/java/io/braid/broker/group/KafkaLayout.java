@@ -11,9 +11,9 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Committed offsets and classic groups as Kafka lays them out (OffsetCommitKey and GroupMetadataKey, with version 3 of their
- * values), because monitors of lag read this topic. What Kafka has no field for stands behind Kafka's, where its readers stop.
- * Groups of the consumer protocol have keys of {@link #OWN_TYPES} on, which Kafka does not use and its readers skip.
+ * Kafka's layout for committed offsets and classic groups (OffsetCommitKey and GroupMetadataKey, with version 3
+ * values), used because lag monitors read this topic. Extra fields follow Kafka's fields, where its readers stop.
+ * Consumer groups use key types from {@link #OWN_TYPES} up, which Kafka does not use and its readers skip.
  */
 final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static final short OFFSET_COMMIT = 1;
@@ -22,7 +22,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     /** An offset in an open transaction; Kafka writes these as offsets in transactional batches. */
     private static final short OFFSET_PENDING = OWN_TYPES + 1;
 
-    /** The newest that is not flexible; some monitors know none above it. */
+    /** The newest non-flexible version; some monitors support nothing newer. */
     private static final short VALUE_VERSION = 3;
 
     private static final byte OWN_VALUE_VERSION = 0;
@@ -195,7 +195,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         return new OffsetPending(groupId, producerId, epoch, stamp, topic, read.topicId(), partition, read.offset());
     }
 
-    /** What {@link #writeOffset} writes. */
+    /** The fields that {@link #writeOffset} writes. */
     private record OffsetValue(Uuid topicId, CommittedOffset offset) {}
 
     private static OffsetValue readOffset(ByteReader value) {
@@ -249,7 +249,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         }
     }
 
-    // ---- Kafka's primitives, highest byte first
+    // ---- Kafka's big-endian primitives
 
     private static void writeInt16(ByteWriter out, int value) {
         out.writeByte(value >>> 8);
@@ -264,13 +264,13 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static void writeString(ByteWriter out, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > Short.MAX_VALUE) {
-            throw new IllegalArgumentException("a text of " + bytes.length + " bytes in a group record");
+            throw new IllegalArgumentException("a string of " + bytes.length + " bytes is too long for a group record");
         }
         writeInt16(out, bytes.length);
         out.writeRaw(bytes);
     }
 
-    /** Nothing is null in Kafka, and "" here. */
+    /** Writes "" as a null string, which is how Kafka represents an absent value. */
     private static void writeNullable(ByteWriter out, String value) {
         if (value.isEmpty()) {
             writeInt16(out, -1);

@@ -7,23 +7,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How far each group was behind in the last hour, as the censuses found it. Thread-safe. */
+/** The lag of each group over the last hour. Thread-safe. */
 public final class LagHistory {
     static final int STEP_MS = 10_000;
     static final int STEPS = 360;
-    /** Each takes 3 KB. A census names fewer, but others each time where groups come and go; further ones wait until some are forgotten. */
+    /**
+     * Each group uses 3 KB. One sample has fewer groups, but short-lived groups accumulate. Beyond this limit, new
+     * groups are ignored until others age out.
+     */
     static final int MAX_GROUPS = 5 * GroupCensus.MAX_LAGS;
 
-    /** By group, a lag for each step; the one of step n lies at n modulo {@link #STEPS}. */
-    private final Map<String, long[]> lags = new HashMap<>(); // guarded by this, and the rest too
+    /** A ring buffer per group: the lag of step n is at index n modulo {@link #STEPS}. */
+    private final Map<String, long[]> lags = new HashMap<>(); // all fields are guarded by this
 
     private long last = -1;
 
-    /** Takes in what is known now. A step without a census stays unknown, and so does a group whose leaders did not all answer. */
+    /**
+     * Adds a sample. The lag stays unknown for steps without a sample and for groups with an incomplete measurement.
+     */
     public synchronized void add(GroupCensus census, long nowMs) {
         long now = nowMs / STEP_MS;
         if (now < last) {
-            return; // the clock was set back: it goes on when that time has come again
+            return; // the clock moved backward; resume when it catches up
         }
         for (long step = Math.max(last + 1, now - STEPS + 1); step <= now; step++) {
             int at = (int) (step % STEPS);
@@ -47,7 +52,7 @@ public final class LagHistory {
         return steps;
     }
 
-    /** From the first time on that something is known. */
+    /** Returns a group's lag, starting at its first known value. */
     public synchronized LagSeries of(String group) {
         long[] steps = lags.get(group);
         if (steps == null) {

@@ -11,9 +11,12 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** LeaveGroup: members leave, or an administrator removes them, static ones by instance alone (KIP-345, KIP-800). */
+/**
+ * Processes LeaveGroup: members leave, or an administrator removes them. The instance id is enough to identify a static
+ * member (KIP-345, KIP-800).
+ */
 final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupResponseData> {
-    /** From here on a request names several members. */
+    /** The first version in which a request lists several members. */
     private static final int BATCHED = 3;
 
     private final RequestInfo from;

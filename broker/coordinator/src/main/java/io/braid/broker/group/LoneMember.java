@@ -4,12 +4,12 @@ import io.braid.image.ClusterImage;
 import java.util.List;
 
 /**
- * Spares a lone member an assignment that takes it minutes. The "range" assignor of kafka-clients takes time by the square of
- * what the last member gets; to a lone member, which gets everything, every assignor gives the same. So it is told to use
- * "cooperative-sticky", where it has both, as it does by default. Stateless.
+ * Avoids an assignment that would take a single-member group minutes. The "range" assignor of kafka-clients is
+ * quadratic in the number of partitions of the last member. Every assignor gives a sole member all partitions, so the
+ * group uses "cooperative-sticky" instead if the member supports both, as it does by default. Stateless.
  */
 final class LoneMember {
-    /** Up to here nobody notices. */
+    /** The delay is negligible up to this number of partitions. */
     static final int MANY_PARTITIONS = 10_000;
 
     private static final String SLOW = "range";
@@ -17,7 +17,7 @@ final class LoneMember {
 
     private LoneMember() {}
 
-    /** The protocol for a group, in place of the one that its members have voted for. */
+    /** Returns the protocol to use, given the one that won the vote. */
     static String protocol(ClassicGroup group, String voted, ClusterImage image) {
         if (group.members().size() != 1 || !voted.equals(SLOW)) {
             return voted;

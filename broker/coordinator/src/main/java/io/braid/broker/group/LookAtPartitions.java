@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Looks at the committed offsets of one group from a place on, and at what its members have. */
+/** Reads one group's committed offsets, starting at a cursor, and its members' assignments. */
 final class LookAtPartitions extends GroupCall<TopicPlace, GroupStretch> {
     private final int max;
     private final Predicate<String> visible;
 
     /**
-     * @param max partitions that are looked at, whether they have an offset or not
+     * @param max the number of partitions to scan, with or without an offset
      * @param visible selects the topics to include; the others affect neither the size nor the end of the result
      */
     LookAtPartitions(String groupId, TopicPlace from, int max, Predicate<String> visible, Reply<GroupStretch> reply) {
@@ -55,7 +55,7 @@ final class LookAtPartitions extends GroupCall<TopicPlace, GroupStretch> {
             }
             Optional<TopicImage> topic = turn.image().topic(name).filter(known -> offsets.has(name, known.id()));
             if (topic.isEmpty()) {
-                continue; // deleted a moment ago
+                continue; // the topic was just deleted
             }
             int from = request().firstPartitionOf(name);
             int count = topic.get().partitionCount();

@@ -6,7 +6,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * A group has committed an offset.
  *
- * @param topicId the topic that has the name: one that is made anew under an old name starts without offsets
+ * @param topicId ties the offset to this topic, so that a recreated topic starts without offsets
  */
 public record OffsetCommitted(String groupId, String topic, Uuid topicId, int partition, CommittedOffset offset)
         implements GroupRecord {

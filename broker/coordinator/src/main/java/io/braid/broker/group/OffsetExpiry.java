@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Removes offsets past their retention, and offsets of deleted topics; then the group itself when nothing is left of it
- * (KIP-211). Looks at a few groups at a time, all of them once in an interval. Owned by the core's thread.
+ * Deletes expired offsets and offsets of deleted topics, and then groups that have nothing left (KIP-211). Scans a few
+ * groups per poll, and every group once per interval. Owned by the core's thread.
  */
 final class OffsetExpiry {
     private static final int GROUPS_A_POLL = 200;

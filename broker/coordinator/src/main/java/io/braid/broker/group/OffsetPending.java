@@ -4,9 +4,9 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A producer has committed an offset of a group in its transaction: it counts when the transaction is committed.
+ * A producer has committed a group's offset in its transaction. The offset takes effect when the transaction commits.
  *
- * @param stamp of the transaction, see {@link io.braid.broker.transaction.TransactionEnd}
+ * @param stamp the transaction's stamp; see {@link io.braid.broker.transaction.TransactionEnd}
  */
 public record OffsetPending(
         String groupId,

@@ -4,9 +4,9 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A committed offset is gone: deleted, expired, or its topic was.
+ * The tombstone of an offset that expired or was deleted, possibly with its topic.
  *
- * @param topicId of the topic when the offset was committed; zero where the log does not say
+ * @param topicId the topic's id at the time of the commit, or zero if the log does not store it
  */
 public record OffsetRemoved(String groupId, String topic, Uuid topicId, int partition) implements GroupRecord {
     public OffsetRemoved {

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Member ids that were given out and have not joined yet (KIP-394), with the end of their session. Owned by the group. */
+/** Member ids that were issued but have not joined yet (KIP-394), with their session expiry. Owned by the group. */
 public final class PendingMembers {
-    /** Ids given out at a time; who asks beyond is told that the group is full. */
+    /** The maximum number of pending ids. Further joins fail with GROUP_MAX_SIZE_REACHED. */
     public static final int MAX = 10_000;
 
     private static final int ENTRY_BYTES = 80;
@@ -50,7 +50,7 @@ public final class PendingMembers {
         return ends.containsKey(memberId);
     }
 
-    /** False when it was not there. */
+    /** Removes an id and returns whether it was pending. */
     boolean remove(String memberId) {
         boolean removed = ends.remove(memberId) != null;
         if (removed) {
@@ -59,7 +59,7 @@ public final class PendingMembers {
         return removed;
     }
 
-    /** Forgets those whose session has ended; whether there were any. */
+    /** Removes the ids whose session has expired and returns whether there were any. */
     boolean expire(long nowMs) {
         List<String> expired = new ArrayList<>();
         nextMs = Group.NEVER;

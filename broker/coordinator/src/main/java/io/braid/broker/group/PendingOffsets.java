@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
-/** Offsets that producers have committed in transactions that are open, by producer and group. Owned by the core's thread. */
+/** Offsets committed in open transactions, by producer and group. Owned by the core's thread. */
 final class PendingOffsets {
     private static final long NONE = Long.MIN_VALUE;
 
@@ -83,7 +83,7 @@ final class PendingOffsets {
         return offsets == null || offsets.isEmpty() ? 0 : INDEX_BYTES + offsets.bytes();
     }
 
-    /** Groups that have some. */
+    /** Returns the groups with pending offsets. */
     Set<String> groupIds() {
         return new TreeSet<>(byGroup.keySet());
     }
@@ -92,7 +92,7 @@ final class PendingOffsets {
         return byGroup.containsKey(groupId);
     }
 
-    /** Whether an open transaction may change the group's offset of the partition. */
+    /** Returns whether an open transaction may change the group's offset for the partition. */
     boolean has(String groupId, String topic, Uuid topicId, int partition) {
         return latestCommitMs(groupId, topic, topicId, partition) != NONE;
     }
@@ -120,7 +120,7 @@ final class PendingOffsets {
         return byGroup.getOrDefault(groupId, Map.of());
     }
 
-    /** What a producer has pending in a transaction up to that stamp. */
+    /** Returns a producer's pending offsets if their transaction's stamp is at most {@code stamp}. */
     List<OffsetPending> of(long producerId, long stamp) {
         List<OffsetPending> found = new ArrayList<>();
         OfProducer producer = byProducer.get(producerId);
@@ -130,7 +130,7 @@ final class PendingOffsets {
         return found;
     }
 
-    /** The records that make what is pending for a group. */
+    /** Emits the records that rebuild a group's pending offsets. */
     void snapshot(String groupId, Consumer<GroupRecord> records) {
         byProducer.forEach((producerId, producer) -> forEach(producerId, producer, groupId, records::accept));
     }

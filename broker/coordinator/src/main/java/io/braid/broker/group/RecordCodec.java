@@ -7,8 +7,8 @@ import io.braid.image.ClusterImage;
 import java.util.function.Supplier;
 
 /**
- * Turns records into the keys and values of {@code __consumer_offsets} and back; docs/internals/on-disk-format.md has the layouts. What
- * is written is what every broker of the cluster can read. Thread-safe.
+ * Converts records to and from the keys and values of {@code __consumer_offsets}; docs/internals/on-disk-format.md describes the
+ * layouts. Writes only layouts that every broker in the cluster can read. Thread-safe.
  */
 final class RecordCodec implements RecordFormat<GroupRecord> {
     private final RecordLayout<GroupRecord> first;
@@ -31,7 +31,7 @@ final class RecordCodec implements RecordFormat<GroupRecord> {
         return image.get().metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS;
     }
 
-    /** Whether a record with that key would be written in another layout in a cluster that is upgraded. */
+    /** Returns whether the key uses an older layout than a fully upgraded cluster would write. */
     static boolean isOutdated(byte[] key) {
         return FirstLayout.wrote(key);
     }

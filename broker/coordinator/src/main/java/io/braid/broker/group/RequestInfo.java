@@ -3,11 +3,11 @@ package io.braid.broker.group;
 import java.util.Objects;
 
 /**
- * Who sent a request, and in which version.
+ * The sender and version of a request.
  *
- * @param clientId from the request's header, "" when it has none
- * @param clientHost the peer's address as groups show it, such as "/127.0.0.1"
- * @param topics what it may be told of
+ * @param clientId the id in the request header, or "" if absent
+ * @param clientHost the client's address as group descriptions show it, such as "/127.0.0.1"
+ * @param topics the topics that the sender may describe
  */
 public record RequestInfo(String clientId, String clientHost, short version, TopicAccess topics) {
     public RequestInfo {
@@ -16,7 +16,7 @@ public record RequestInfo(String clientId, String clientHost, short version, Top
         Objects.requireNonNull(topics);
     }
 
-    /** Of a client that may know of every topic. */
+    /** Creates the info for a client that may describe every topic. */
     public RequestInfo(String clientId, String clientHost, short version) {
         this(clientId, clientHost, version, TopicAccess.ALL);
     }

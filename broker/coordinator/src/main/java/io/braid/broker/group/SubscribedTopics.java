@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 
-/** The topics that the members of a generation subscribe to, as far as their metadata tells. Immutable. */
+/** The topics to which the members of a generation subscribe, according to their metadata. Immutable. */
 final class SubscribedTopics {
     static final SubscribedTopics NONE = new SubscribedTopics(Optional.of(Set.of()));
 
-    /** What a group has whose metadata is not that of Kafka's consumers: any topic might be in use. */
+    /** Used when the metadata is not a consumer subscription, so that any topic might be in use. */
     private static final SubscribedTopics UNKNOWN = new SubscribedTopics(Optional.empty());
 
     /** The estimated heap of a name in the set, without its characters. */
@@ -49,7 +49,7 @@ final class SubscribedTopics {
         return of(group.members(), group.protocolType(), group.protocol());
     }
 
-    /** @param protocol with which the members name their topics */
+    /** @param protocol the protocol whose metadata holds the subscriptions */
     static SubscribedTopics of(Collection<ClassicMember> members, String protocolType, String protocol) {
         if (members.isEmpty()) {
             return NONE;
@@ -65,7 +65,7 @@ final class SubscribedTopics {
                         .topics());
             }
         } catch (RuntimeException e) {
-            return UNKNOWN; // the bytes are the client's own business
+            return UNKNOWN; // the metadata is opaque, so it need not be a valid subscription
         }
         return new SubscribedTopics(Optional.of(names));
     }
@@ -74,7 +74,7 @@ final class SubscribedTopics {
         return names.map(known -> known.contains(topic)).orElse(true);
     }
 
-    /** How many partitions those topics have that are known and exist. */
+    /** Returns the total partition count of the subscribed topics that exist. */
     long partitions(ClusterImage image) {
         long count = 0;
         for (String name : names.orElse(Set.of())) {

@@ -11,11 +11,14 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * SyncGroup: a member asks for its assignment, and the leader brings everyone's. With the leader's the generation is
- * written, and all who wait are answered.
+ * Processes SyncGroup: a member requests its assignment, and the leader supplies all assignments. The leader's request
+ * writes the generation to the log and completes all waiting requests.
  */
 public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupResponseData> {
-    /** Largest record of a group, members' metadata and assignments together; a segment takes no more in one batch. */
+    /**
+     * The maximum size of a group's record, including all member metadata and assignments. A segment accepts no larger
+     * batch.
+     */
     public static final int MAX_GROUP_BYTES = 8 << 20;
 
     private final RequestInfo from;
@@ -73,7 +76,7 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
         return group.state() == ClassicState.PREPARING ? Errors.REBALANCE_IN_PROGRESS : Errors.NONE;
     }
 
-    /** Whether a version that says it (5 on, KIP-559) says something else. */
+    /** Returns whether the request has the field (from version 5, KIP-559) and its value differs from the group's. */
     private static boolean differs(String said, String is) {
         return said != null && !said.equals(is);
     }

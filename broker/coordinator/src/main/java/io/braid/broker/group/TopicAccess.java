@@ -4,13 +4,13 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Which topics a client may know of. Thread-safe.
+ * The topics that a client may describe. Thread-safe.
  *
- * @param principal whose rights these are
- * @param describes whether the topic of a name is one of them
+ * @param principal the client's principal
+ * @param describes tests a topic name
  */
 public record TopicAccess(String principal, Predicate<String> describes) {
-    /** Where nobody is kept from anything. */
+    /** Unrestricted access. */
     public static final TopicAccess ALL = new TopicAccess("", topic -> true);
 
     public TopicAccess {

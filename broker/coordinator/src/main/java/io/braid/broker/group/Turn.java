@@ -14,13 +14,13 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One decision of a core in the making: what is known, and what comes of it.
+ * The inputs and outputs of one decision of a core.
  *
- * <p>A record that is {@link #write written} is applied at once, so that later steps of the same turn see its effect. Owned
- * by the core's thread and used once; hand it down, never keep it.
+ * <p>{@link #write} applies a record immediately, so that later steps of the same decision see its effect. Owned by the
+ * core's thread and used once; pass it down, but never store it.
  */
 public final class Turn {
-    /** In characters, of three bytes at most. */
+    /** In characters, each of which encodes to at most three bytes. */
     private static final int MAX_PREFIX = 10_000;
 
     private final GroupState state;
@@ -41,14 +41,14 @@ public final class Turn {
         this.ended = ended;
     }
 
-    // ---- what is known
+    // ---- inputs
 
-    /** Milliseconds since 1970; never goes back from one turn of a core to the next. */
+    /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
     public long nowMs() {
         return nowMs;
     }
 
-    /** The cluster's metadata: topics, their partitions and racks, settings of groups. */
+    /** Returns the cluster metadata, including topics and group configurations. */
     public ClusterImage image() {
         return image;
     }
@@ -57,7 +57,7 @@ public final class Turn {
         return state.group(groupId);
     }
 
-    /** Whether there is a group with that id, or there are offsets of one. */
+    /** Returns whether the group exists or has committed offsets. */
     public boolean exists(String groupId) {
         return state.group(groupId).isPresent() || state.offsets(groupId) != null;
     }
@@ -70,69 +70,69 @@ public final class Turn {
         return state.memory();
     }
 
-    /** Returns whether the user may add that much state to the group; see {@link MemoryAccount#admits}. */
+    /** Returns whether the user may add {@code moreBytes} of state to the group; see {@link MemoryAccount#admits}. */
     public boolean admits(String groupId, String user, long moreBytes, Growth growth) {
         return state.memory().admits(groupId, user, moreBytes, growth, nowMs);
     }
 
     /**
-     * A member id as Kafka makes them, {@code prefix-uuid}; the prefix is the client id or the instance id, cut where the
-     * whole could be longer than a text of the protocol.
+     * Returns a new member id in Kafka's format, {@code prefix-uuid}. The prefix is the client id or the instance id,
+     * truncated so that the result fits in a protocol string.
      */
     public String newMemberId(String prefix) {
         int end = Math.min(prefix.length(), MAX_PREFIX);
         if (end < prefix.length() && Character.isLowSurrogate(prefix.charAt(end))) {
-            end--; // no half of a character
+            end--; // do not split a surrogate pair
         }
         return prefix.substring(0, end) + "-" + newUuid();
     }
 
-    /** A new random id in the form of a Java UUID. */
+    /** Returns a new random id as a Java UUID. */
     public java.util.UUID newUuid() {
         var id = ids.next();
         return new java.util.UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    /** Whether that transaction of the producer ended a moment ago. */
+    /** Returns whether the producer's transaction with this stamp ended recently. */
     boolean hasEnded(long producerId, long stamp) {
         return ended.has(producerId, stamp);
     }
 
-    // ---- what comes of it
+    // ---- outputs
 
     void onTransactionEnded(TransactionEnd end) {
         ended.add(end.producerId(), end.stamp(), nowMs);
     }
 
-    /** Applies the record and has it appended. */
+    /** Applies the record and queues it for the log. */
     public void write(GroupRecord record) {
         records.add(record);
         state.apply(record);
     }
 
-    /** Removes what a group has committed for a topic. */
+    /** Deletes a group's committed offsets for a topic. */
     void removeOffsets(String groupId, String topic) {
         state.offsets(groupId)
                 .forEach(
                         topic, (name, id, partition, offset) -> write(new OffsetRemoved(groupId, name, id, partition)));
     }
 
-    /** Has the answer sent when all that was written so far is committed. */
+    /** Queues a response, to be sent once all records written so far are committed. */
     public <R> void answer(Reply<R> to, R answer) {
         answers.add(Answer.of(to, answer));
     }
 
-    /** Has the whole request answered with an error, as {@link #answer}. */
+    /** Like {@link #answer}, but fails the entire request with an error. */
     public <R> void fail(Reply<R> to, Errors error) {
         answers.add(Answer.failure(to, error));
     }
 
-    /** Has work done on another thread; its result comes back as a request of its own. */
+    /** Queues a computation for a background thread. Its result returns as a separate request. */
     public void compute(Computation<GroupRequest> computation) {
         computations.add(computation);
     }
 
-    /** Counts a rebalance: a group has a new generation, or a new target assignment. */
+    /** Counts a rebalance, which is a new generation or a new target assignment. */
     public void rebalanced() {
         rebalances++;
     }

@@ -1,14 +1,15 @@
 /**
- * Groups: members and their assignments, and the offsets they commit.
+ * The group coordinator, which manages members, assignments and committed offsets.
  *
- * <p>One {@link io.braid.broker.group.GroupCore} for each partition of {@code __consumer_offsets} is the pure part: a
- * {@link io.braid.broker.group.GroupRequest} is decided in a {@link io.braid.broker.group.Turn}, which yields records,
- * answers and computations to be done elsewhere; {@link io.braid.broker.group.GroupState#apply} is all that changes what
- * outlives a restart, the same in a turn and in a replay. Time, ids and metadata come in, deadlines are data. A core is
- * owned by the thread of its partition's shard.
+ * <p>{@link io.braid.broker.group.GroupCore} is the pure state machine, one per partition of
+ * {@code __consumer_offsets}. It processes each {@link io.braid.broker.group.GroupRequest} with a
+ * {@link io.braid.broker.group.Turn}, which collects records, responses and background computations. Only
+ * {@link io.braid.broker.group.GroupState#apply} changes persistent state, both for new records and during replay.
+ * Time, ids and metadata are inputs, and deadlines are plain data. A core is owned by the thread of its partition's
+ * shard.
  *
- * <p>The classic protocol is {@link io.braid.broker.group.ClassicGroup}. The protocol of KIP-848 plugs in behind {@link
- * io.braid.broker.group.ConsumerProtocol} and lives in {@code group.consumer}.
+ * <p>{@link io.braid.broker.group.ClassicGroup} implements the classic protocol. The consumer protocol (KIP-848) is in
+ * {@code group.consumer}, behind {@link io.braid.broker.group.ConsumerProtocol}.
  *
  * <p>Read {@link io.braid.broker.group.GroupCore} first, then {@link io.braid.broker.group.Turn}.
  */

@@ -19,14 +19,14 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the classic protocol, with the KIP that each comes from. */
+/** Tests the rules of the classic protocol. Test names cite the KIP that defines the rule. */
 class ClassicGroupTest {
     private final CoreDriver driver = CoreDriver.withoutDelay();
 
     // ---- joining
 
     @Test
-    void aNewMemberIsGivenItsIdFirst_KIP394() {
+    void newMemberReceivesItsIdBeforeJoining_KIP394() {
         Sent<JoinGroupResponseData> first = driver.join(joinRequest("g", "", "range"), 4);
         assertThat(error(first)).isEqualTo(Errors.MEMBER_ID_REQUIRED);
         assertThat(first.answer.memberId()).startsWith("client-");
@@ -37,7 +37,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void anIdThatIsNotUsedIsForgottenAndSoIsTheGroup_KIP394() {
+    void unusedMemberIdExpiresWithItsGroup_KIP394() {
         driver.join(joinRequest("g", "", "range"), 4);
         driver.pass(SESSION_MS);
         assertThat(driver.core.groups()).isEmpty();
@@ -45,7 +45,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aGroupIsEmptyWhileItsNextMemberHasOnlyAnId() {
+    void groupWithOnlyPendingMemberIsEmpty() {
         String last = driver.join("g", "").answer.memberId();
         driver.sync("g", 1, last, last);
         driver.join(joinRequest("g", "", "range"), 4);
@@ -54,7 +54,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aMemberSaysInWhichProtocolItSynchronizes_KIP559() throws Exception {
+    void syncMustNameProtocol_KIP559() throws Exception {
         SyncGroupHandler handler = new SyncGroupHandler(null, null);
         SyncGroupRequestData request =
                 new SyncGroupRequestData().setGroupId("g").setProtocolType("consumer");
@@ -62,9 +62,9 @@ class ClassicGroupTest {
                 .isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
     }
 
-    /** Clients take an answer that they do not expect for a fault of their own. */
+    /** Clients treat an unexpected error code as fatal. */
     @Test
-    void aHeartbeatIsAnsweredWhileTheGroupIsLoaded() {
+    void heartbeatSucceedsWhileCoordinatorLoads() {
         HeartbeatHandler handler = new HeartbeatHandler(null, null);
         HeartbeatRequestData request = new HeartbeatRequestData();
         assertThat(handler.failure((short) 4, request, Errors.COORDINATOR_LOAD_IN_PROGRESS)
@@ -75,14 +75,14 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aMemberThatIsNotKnownMustBeginAnew() {
+    void unknownMemberIdIsRejected() {
         assertThat(error(driver.join("g", "unheard-of"))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         stableGroup("g", 1);
         assertThat(error(driver.join("g", "unheard-of"))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     @Test
-    void sessionsAreWithinTheBoundsOfTheBroker() {
+    void sessionTimeoutMustBeWithinBrokerLimits() {
         Sent<JoinGroupResponseData> tooShort =
                 driver.join(joinRequest("g", "", "range").setSessionTimeoutMs(5999), 3);
         Sent<JoinGroupResponseData> tooLong =
@@ -92,7 +92,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void theLeaderHearsOfAllMembersTheOthersOfNone() {
+    void onlyLeaderReceivesMemberList() {
         Sent<JoinGroupResponseData> one = driver.join("g", "");
         Sent<JoinGroupResponseData> two = driver.join("g", "");
         assertThat(two.isDone()).isFalse();
@@ -107,7 +107,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void theFirstRebalanceWaitsForOthersAndAsLongAgainWhenSomebodyCame_KIP134() {
+    void initialRebalanceDelayRepeatsWhileMembersArrive_KIP134() {
         CoreDriver slow = new CoreDriver(GroupConfig.DEFAULT);
         Sent<JoinGroupResponseData> one = slow.join("g", "");
         slow.pass(2999);
@@ -120,7 +120,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void theFirstRebalanceWaitsNoLongerThanTheRebalanceTimeout_KIP134() {
+    void initialRebalanceDelayIsCappedByRebalanceTimeout_KIP134() {
         CoreDriver slow = new CoreDriver(GroupConfig.DEFAULT);
         Sent<JoinGroupResponseData> first =
                 slow.join(joinRequest("g", "", "range").setRebalanceTimeoutMs(7000), 3);
@@ -131,9 +131,9 @@ class ClassicGroupTest {
         assertThat(first.isDone()).isTrue();
     }
 
-    /** The range assignor of kafka-clients would take a lone member minutes for 100,000 partitions. */
+    /** The range assignor of kafka-clients would take a single member minutes for 100,000 partitions. */
     @Test
-    void aLoneMemberWithVeryManyPartitionsIsSparedTheRangeAssignor() {
+    void singleMemberWithManyPartitionsAvoidsRangeAssignor() {
         driver.createTopic("t", LoneMember.MANY_PARTITIONS);
         assertThat(protocolOf("few", "range", "cooperative-sticky")).isEqualTo("range");
 
@@ -142,12 +142,12 @@ class ClassicGroupTest {
         Sent<JoinGroupResponseData> one = wide.join(joinRequest("g", "", "range", "cooperative-sticky"), 3);
         assertThat(one.answer.protocolName()).isEqualTo("cooperative-sticky");
         assertThat(wide.join(joinRequest("old", "", "range"), 3).answer.protocolName())
-                .as("the only one that it has")
+                .as("the only supported protocol")
                 .isEqualTo("range");
 
         Sent<JoinGroupResponseData> two = wide.join(joinRequest("g", "", "range", "cooperative-sticky"), 3);
         wide.join(joinRequest("g", one.answer.memberId(), "range", "cooperative-sticky"), 3);
-        assertThat(two.answer.protocolName()).as("what both prefer").isEqualTo("range");
+        assertThat(two.answer.protocolName()).as("both members prefer it").isEqualTo("range");
     }
 
     private String protocolOf(String group, String... protocols) {
@@ -155,7 +155,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void eachMemberVotesForTheFirstProtocolThatAllSupport() {
+    void eachMemberVotesForItsFirstCommonProtocol() {
         Sent<JoinGroupResponseData> one = driver.join(joinRequest("g", "", "a", "b", "c"), 3);
         Sent<JoinGroupResponseData> two = driver.join(joinRequest("g", "", "c", "b"), 3);
         Sent<JoinGroupResponseData> three = driver.join(joinRequest("g", "", "c", "b"), 3);
@@ -165,7 +165,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void whoSharesNoProtocolWithTheOthersIsRefused() {
+    void memberWithoutCommonProtocolIsRejected() {
         stableGroup("g", 1);
         assertThat(error(driver.join(joinRequest("g", "", "other"), 3))).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
         assertThat(error(driver.join(joinRequest("g", "", "range").setProtocolType("connect"), 3)))
@@ -174,14 +174,14 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aGroupHasNoMoreMembersThanGroupMaxSize_KIP389() {
+    void groupSizeIsLimitedByGroupMaxSize_KIP389() {
         driver.config = new GroupConfig(6000, 1_800_000, 0, 1, 1, 1, 1);
         stableGroup("g", 1);
         assertThat(error(driver.join("g", ""))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
     }
 
     @Test
-    void aFollowerThatJoinsAgainWithTheSameMetadataDisturbsNobody() {
+    void followerRejoiningWithSameMetadataCausesNoRebalance() {
         List<String> members = stableGroup("g", 2);
         Sent<JoinGroupResponseData> again = driver.join("g", members.get(1));
         assertThat(again.answer.generationId()).isEqualTo(2);
@@ -189,7 +189,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aLeaderThatJoinsAgainStartsARebalance() {
+    void leaderRejoiningStartsRebalance() {
         List<String> members = stableGroup("g", 2);
         assertThat(driver.join("g", members.get(0)).isDone()).isFalse();
         assertThat(driver.heartbeat("g", 2, members.get(1))).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
@@ -198,7 +198,7 @@ class ClassicGroupTest {
     // ---- rebalancing
 
     @Test
-    void whoDoesNotJoinWithinTheRebalanceTimeoutIsOut() {
+    void memberIsRemovedAfterRebalanceTimeout() {
         List<String> members = stableGroup("g", 2);
         Sent<JoinGroupResponseData> newcomer = driver.join("g", "");
         for (int i = 0; i < 12; i++) {
@@ -212,7 +212,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void whoIsSilentForASessionIsOutAndTheOthersRebalance() {
+    void sessionTimeoutRemovesMemberAndStartsRebalance() {
         List<String> members = stableGroup("g", 2);
         driver.pass(SESSION_MS - 1);
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.NONE);
@@ -223,7 +223,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void whoDoesNotFetchItsAssignmentInTimeIsOut() {
+    void memberThatDoesNotSyncInTimeIsRemoved() {
         Sent<JoinGroupResponseData> one = driver.join("g", "");
         Sent<JoinGroupResponseData> two = driver.join("g", "");
         one = driver.join("g", one.answer.memberId());
@@ -238,7 +238,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void allAreAnsweredWithTheirsWhenTheLeaderBringsTheAssignment() {
+    void leaderSyncCompletesAllWaitingSyncs() {
         Sent<JoinGroupResponseData> one = driver.join("g", "");
         Sent<JoinGroupResponseData> two = driver.join("g", "");
         driver.join("g", one.answer.memberId());
@@ -254,7 +254,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void whatBelongsToAnotherGenerationIsRefused() {
+    void requestsWithWrongGenerationAreRejected() {
         List<String> members = stableGroup("g", 1);
         assertThat(driver.heartbeat("g", 0, members.get(0))).isEqualTo(Errors.ILLEGAL_GENERATION);
         assertThat(driver.sync("g", 2, members.get(0)).answer.errorCode()).isEqualTo(Errors.ILLEGAL_GENERATION.code());
@@ -263,7 +263,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void whoLeavesIsReplacedAtOnce_KIP800() {
+    void leaveStartsRebalanceImmediately_KIP800() {
         List<String> members = stableGroup("g", 2);
         var answer = driver.leave(
                 "g",
@@ -277,7 +277,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aGroupThatAllLeaveIsEmptyAndKeepsItsGeneration() {
+    void groupIsEmptyAndKeepsGenerationAfterAllMembersLeave() {
         List<String> members = stableGroup("g", 1);
         driver.leave("g", new MemberIdentity().setMemberId(members.get(0)));
         assertThat(driver.core.groups()).singleElement().satisfies(group -> {
@@ -289,7 +289,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aStableGroupGoesOnAfterARestart() {
+    void stableGroupSurvivesRestart() {
         List<String> members = stableGroup("g", 2);
         driver.restart();
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.NONE);
@@ -300,7 +300,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void whoeverWaitsIsToldWhenTheCoordinatorMoves() {
+    void waitingRequestsFailWhenCoordinatorMoves() {
         driver.join("g", "");
         Sent<JoinGroupResponseData> waiting = driver.join("g", "");
         driver.core.onUnload(Errors.NOT_COORDINATOR).forEach(Answer::send);
@@ -310,7 +310,7 @@ class ClassicGroupTest {
     // ---- static members
 
     @Test
-    void aStaticMemberComesBackWithoutARebalanceAndItsOldProcessIsFenced_KIP345() {
+    void staticMemberRejoinsWithoutRebalanceAndFencesOldInstance_KIP345() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 5);
         Sent<JoinGroupResponseData> two = driver.joinStatic("g", "", "i2", 5);
         driver.joinStatic("g", one.answer.memberId(), "i1", 5);
@@ -326,7 +326,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aStaticLeaderThatComesBackIsToldToAssignNothing_KIP814() {
+    void returningStaticLeaderSkipsAssignment_KIP814() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 9);
         driver.sync("g", 1, one.answer.memberId(), one.answer.memberId());
         Sent<JoinGroupResponseData> back = driver.joinStatic("g", "", "i1", 9);
@@ -340,7 +340,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aStaticMemberIsRemovedByItsInstanceAlone_KIP345() {
+    void staticMemberIsRemovedByInstanceId_KIP345() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 5);
         driver.sync("g", 1, one.answer.memberId(), one.answer.memberId());
         var answer = driver.leave("g", new MemberIdentity().setGroupInstanceId("i1"));
@@ -350,7 +350,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aStaticMemberThatIsAwayIsWaitedForUntilItsSessionEnds_KIP345() {
+    void absentStaticMemberStaysUntilSessionTimeout_KIP345() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 5);
         driver.sync("g", 1, one.answer.memberId(), one.answer.memberId());
         Sent<JoinGroupResponseData> two = driver.joinStatic("g", "", "i2", 5);
@@ -362,7 +362,7 @@ class ClassicGroupTest {
 
     // ---- helpers
 
-    /** A group with an assignment; its generation is the number of its members. */
+    /** Creates a stable group whose generation equals its number of members. */
     private List<String> stableGroup(String group, int members) {
         Sent<JoinGroupResponseData> leader = driver.join(group, "");
         List<Sent<JoinGroupResponseData>> others = new java.util.ArrayList<>();

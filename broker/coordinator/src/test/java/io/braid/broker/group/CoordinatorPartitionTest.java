@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A partition's shell on a log in memory, whose thread is turned by hand. */
+/** Tests the partition runtime on an in-memory log whose tasks the test runs manually. */
 class CoordinatorPartitionTest {
     private final CoreDriver world = CoreDriver.withoutDelay();
     private final MemoryLog log = new MemoryLog();
@@ -47,7 +47,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void requestsAreToldToComeAgainWhileTheLogIsRead() {
+    void requestsGetRetriableErrorWhileLoading() {
         shard.start();
         Sent<OffsetCommitResponseData> early = commit("g", 1);
         log.turn();
@@ -56,7 +56,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void requestsThatWaitTogetherShareABatchAndAreAnsweredWhenItIsCommitted() {
+    void concurrentRequestsShareBatchAndCompleteOnCommit() {
         load();
         log.holdsBack = true;
         List<Sent<OffsetCommitResponseData>> sent = new ArrayList<>();
@@ -67,14 +67,14 @@ class CoordinatorPartitionTest {
         log.turn();
         assertThat(log.batches).hasSize(1);
         assertThat(sent).noneMatch(Sent::isDone);
-        assertThat(read.isDone()).as("a read of what is not committed").isFalse();
+        assertThat(read.isDone()).as("a read of uncommitted state").isFalse();
         log.release();
         assertThat(sent).allMatch(one -> one.answer != null);
         assertThat(read.answer.topics()).hasSize(1);
     }
 
     @Test
-    void anAppendThatFailsThrowsTheStateAwayAndLoadsWhatIsInTheLog() {
+    void failedAppendDiscardsStateAndReloadsFromLog() {
         load();
         commitNow("kept", 7);
         log.failsWith = Errors.NOT_ENOUGH_REPLICAS;
@@ -90,7 +90,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void whoeverWaitsIsToldWhenLeadershipIsLost() {
+    void waitingRequestsFailWhenLeadershipIsLost() {
         load();
         log.holdsBack = true;
         Sent<OffsetCommitResponseData> waiting = commit("g", 1);
@@ -103,9 +103,9 @@ class CoordinatorPartitionTest {
         assertThat(late.error).isEqualTo(Errors.NOT_COORDINATOR);
     }
 
-    /** Its shard was moved to other brokers. */
+    /** The partition's shard was moved to other brokers. */
     @Test
-    void whoeverWaitsIsToldWhenThePartitionIsNotHereAnyMore() {
+    void waitingRequestsFailWhenPartitionLeavesBroker() {
         load();
         log.holdsBack = true;
         Sent<OffsetCommitResponseData> waiting = commit("g", 1);
@@ -117,7 +117,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void theLogStaysWithinAMultipleOfTheState() {
+    void logSizeIsBoundedByMultipleOfState() {
         load();
         for (int i = 0; i < 60_000; i++) {
             commit("g" + i % 7, i);
@@ -142,9 +142,9 @@ class CoordinatorPartitionTest {
                 .allSatisfy(p -> assertThat(p.committedOffset()).isGreaterThan(59_000));
     }
 
-    /** Broker by broker, and then for the whole cluster: what older ones can read is written until there are none. */
+    /** During a rolling upgrade, the old layout is written until no old broker remains. */
     @Test
-    void recordsAreWrittenAnewAsKafkaLaysThemOutWhenTheClusterIsUpgraded() {
+    void recordsAreRewrittenInKafkaLayoutAfterUpgrade() {
         CoreDriver upgraded = new CoreDriver(world.config, MetadataVersion.SHARD_MOVES);
         upgraded.createTopic("t", 10);
         CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> old = shard(upgraded);
@@ -169,9 +169,9 @@ class CoordinatorPartitionTest {
         assertThat(read.answer.topics().get(0).partitions()).hasSize(2);
     }
 
-    /** The broker that led when the cluster was upgraded did not live to write them anew. */
+    /** The leader at the time of the upgrade failed before it rewrote the records. */
     @Test
-    void recordsOfAnOlderLayoutAreWrittenAnewWhenTheyAreFound() {
+    void recordsInOldLayoutAreRewrittenOnLoad() {
         CoreDriver upgraded = new CoreDriver(world.config, MetadataVersion.SHARD_MOVES);
         upgraded.createTopic("t", 10);
         CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> old = shard(upgraded);
@@ -188,7 +188,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void aRecordThatIsNoneOfOursStopsTheLoad() {
+    void invalidRecordStopsLoad() {
         log.batches.add(new Stored(0, ByteBuffer.wrap(new byte[100])));
         log.nextOffset = 1;
         shard.start();
@@ -238,7 +238,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void aFailedAppendReturnsTheMemoryOfTheDiscardedState() {
+    void failedAppendReleasesMemoryOfDiscardedState() {
         load();
         commitNow("kept", 7);
         long size = memory.usedBytes();
@@ -253,7 +253,7 @@ class CoordinatorPartitionTest {
     /** Otherwise a load would replay the deleted groups, and exceed the ceiling before it reaches their tombstones. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void theLogIsShortenedAfterMostOfTheStateIsDeleted(int kept) {
+    void logIsTruncatedAfterMostStateIsDeleted(int kept) {
         load();
         String name = "g".repeat(30_000);
         for (int i = 0; i < 20; i++) {
@@ -267,7 +267,7 @@ class CoordinatorPartitionTest {
     }
 
     @Test
-    void aPartitionLargerThanTheBudgetIsNotRewrittenUntilItShrinks() {
+    void partitionLargerThanBudgetIsNotRewrittenUntilItShrinks() {
         load();
         commitNow("a", 1);
         commitNow("b", 1);
@@ -388,7 +388,7 @@ class CoordinatorPartitionTest {
 
     private record Stored(long baseOffset, ByteBuffer batch) {}
 
-    /** A log whose thread runs what was submitted when it is told to. */
+    /** An in-memory log that runs submitted tasks on demand. */
     private static final class MemoryLog implements CoordinatorLog {
         final List<Stored> batches = new ArrayList<>();
         final ArrayDeque<LongConsumer> tasks = new ArrayDeque<>();
@@ -400,7 +400,7 @@ class CoordinatorPartitionTest {
         boolean gone;
         Errors failsWith = Errors.NONE;
 
-        /** Keys of what the log still has, in order. */
+        /** Returns the keys of the retained records, in order. */
         List<byte[]> keys() {
             List<byte[]> keys = new ArrayList<>();
             for (Stored stored : batches) {

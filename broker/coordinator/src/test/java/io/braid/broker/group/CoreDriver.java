@@ -45,25 +45,25 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A core with its log in memory, a clock turned by hand, and short ways to ask it. */
+/** Drives a core with an in-memory log and a manual clock, and provides shortcuts for requests. */
 final class CoreDriver {
     static final int SESSION_MS = 10_000;
     static final int REBALANCE_MS = 60_000;
 
-    /** What came of a request; null while it waits. */
+    /** The result of a request; the fields are null while it is pending. */
     static final class Sent<R> implements Reply<R> {
         R answer;
         Errors error;
 
         @Override
         public void send(R value) {
-            assertThat(isDone()).as("answered twice").isFalse();
+            assertThat(isDone()).as("completed twice").isFalse();
             answer = value;
         }
 
         @Override
         public void fail(Errors why) {
-            assertThat(isDone()).as("answered twice").isFalse();
+            assertThat(isDone()).as("completed twice").isFalse();
             error = why;
         }
 
@@ -89,7 +89,7 @@ final class CoreDriver {
         this(config, MetadataVersion.LATEST);
     }
 
-    /** @param metadataVersion which the controller may raise */
+    /** @param metadataVersion the initial version, which the controller may raise */
     CoreDriver(GroupConfig config, short metadataVersion) {
         this.config = config;
         controller = new LocalController();
@@ -105,7 +105,7 @@ final class CoreDriver {
         return new CoreDriver(new GroupConfig(6000, 1_800_000, 0, 100, 7 * 24 * 3_600_000L, 600_000, 100));
     }
 
-    // ---- world
+    // ---- environment
 
     ClusterImage image() {
         return controller.image();
@@ -118,20 +118,20 @@ final class CoreDriver {
         return image().topic(name).orElseThrow().id();
     }
 
-    /** Lets time pass, waking the core whenever it wants. */
+    /** Advances the clock, running a tick at each of the core's deadlines. */
     void pass(long ms) {
         long end = nowMs + ms;
         while (core.nextDeadlineMs() <= end) {
             nowMs = Math.max(nowMs, core.nextDeadlineMs());
             take(core.tick(image(), nowMs));
             if (core.nextDeadlineMs() <= nowMs) {
-                nowMs++; // only what was put off to the next poll
+                nowMs++; // only work that was postponed to the next poll remains
             }
         }
         nowMs = Math.max(nowMs, end);
     }
 
-    /** A new core from the log, as after a restart; whoever waited is not answered. */
+    /** Loads a new core from the log, as after a restart. Waiting requests get no response. */
     void restart() {
         memory = memories.get();
         core = newCore(memory);
@@ -142,7 +142,7 @@ final class CoreDriver {
         core.onLoaded(nowMs);
     }
 
-    /** What the core would write of its state. */
+    /** Returns a snapshot of the core's state. */
     static List<GroupRecord> stateOf(GroupCore core) {
         List<GroupRecord> records = new ArrayList<>();
         core.snapshot(records::add);
@@ -202,7 +202,7 @@ final class CoreDriver {
         return ask(reply -> new JoinGroup(request, from(version), config, reply));
     }
 
-    /** Joins as clients before KIP-394 do, without an id. */
+    /** Joins without requesting a member id first, as clients before KIP-394 do. */
     Sent<JoinGroupResponseData> join(String group, String memberId) {
         return join(joinRequest(group, memberId, "range"), 3);
     }
@@ -211,7 +211,7 @@ final class CoreDriver {
         return join(joinRequest(group, memberId, "range").setGroupInstanceId(instanceId), version);
     }
 
-    /** Syncs with an assignment for each member id: the id's own bytes. */
+    /** Syncs, using the bytes of each member id as that member's assignment. */
     Sent<SyncGroupResponseData> sync(String group, int generation, String memberId, String... assigned) {
         SyncGroupRequestData request = new SyncGroupRequestData()
                 .setGroupId(group)
@@ -230,7 +230,7 @@ final class CoreDriver {
         return heartbeat(group, generation, memberId, null);
     }
 
-    /** @param instanceId null for a member that is not static */
+    /** @param instanceId null for a dynamic member */
     Errors heartbeat(String group, int generation, String memberId, String instanceId) {
         HeartbeatRequestData request = new HeartbeatRequestData()
                 .setGroupId(group)
@@ -253,7 +253,7 @@ final class CoreDriver {
         return commit(group, memberId, null, generation, topic, partition, offset);
     }
 
-    /** @param instanceId null for a member that is not static */
+    /** @param instanceId null for a dynamic member */
     Errors commit(
             String group,
             String memberId,
@@ -283,7 +283,7 @@ final class CoreDriver {
         return Errors.forCode(answer.topics().get(0).partitions().get(0).errorCode());
     }
 
-    /** The committed offset, or -1. */
+    /** Returns the committed offset, or -1. */
     long committed(String group, String topic, int partition) {
         OffsetFetchRequestGroup request = new OffsetFetchRequestGroup()
                 .setGroupId(group)

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a group and a member take of the coordinator's heap: heap in use after collection, with groups of one member and with
- * groups of five. {@code -Dbraid.heap.groups=10000} for the figures of docs/reference/performance.md, which it prints.
+ * Measures the coordinator's heap per group and per member, by comparing the heap after garbage collection for groups
+ * of one and of five members. Run with {@code -Dbraid.heap.groups=10000} to print the figures for docs/reference/performance.md.
  */
 class GroupHeapTest {
     private static final int GROUPS = Integer.getInteger("braid.heap.groups", 500);
@@ -40,7 +40,7 @@ class GroupHeapTest {
         long member = (fives - ones) / (4L * GROUPS);
         long group = ones / GROUPS - member;
         System.out.printf(
-                "heap of %,d groups of 5, %s protocol: %,d bytes; a group %,d and a member %,d%n",
+                "heap of %,d groups of 5, %s protocol: %,d bytes; %,d per group and %,d per member%n",
                 GROUPS, protocol, fives, group, member);
         assertThat(group).isLessThan(GROUP_LIMIT_BYTES);
         assertThat(member).isLessThan(MEMBER_LIMIT_BYTES);
@@ -105,9 +105,9 @@ class GroupHeapTest {
         for (int i = 0; i < members; i++) {
             owned.add(List.of());
         }
-        // Everyone joins; then each takes what it is given and gives up what it has to, until that is all.
+        // All members join, and then reconcile until the group is stable.
         for (int round = 0; round < 5; round++) {
-            driver.nowMs += 1_000; // between two assignments
+            driver.nowMs += 1_000; // the assignment interval
             for (int i = 0; i < members; i++) {
                 ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
                         .setGroupId(group)

@@ -58,7 +58,7 @@ class GroupMemoryTest {
     }
 
     @Test
-    void aFullCoordinatorRejectsNewStateAndKeepsNothingOfIt() {
+    void fullCoordinatorRejectsNewStateAndRetainsNothing() {
         fill("g");
         long full = driver.memory.usedBytes();
 
@@ -135,7 +135,7 @@ class GroupMemoryTest {
     }
 
     @Test
-    void aLongGroupIdCannotMultiplyTheSizeOfACommit() {
+    void longGroupIdCannotAmplifyCommitSize() {
         OffsetCommitRequestData request = new OffsetCommitRequestData()
                 .setGroupId("g".repeat(10_000))
                 .setTopics(List.of(new OffsetCommitRequestTopic()
@@ -146,7 +146,7 @@ class GroupMemoryTest {
     }
 
     @Test
-    void aLargeAssignmentOfAClassicGroupIsRejected() {
+    void largeClassicAssignmentIsRejected() {
         String member = driver.join("g", "").answer.memberId();
         long before = driver.memory.usedBytes();
         SyncGroupRequestData request = new SyncGroupRequestData()
@@ -161,7 +161,7 @@ class GroupMemoryTest {
     }
 
     @Test
-    void aPatternWithTooManyMatchesIsRejectedUntilThereIsRoom() {
+    void patternWithTooManyMatchesIsRejectedUntilThereIsRoom() {
         IntStream.range(0, 100).forEach(i -> driver.createTopic("p" + i, 1));
         fill("g");
         delete("g0");
@@ -195,7 +195,7 @@ class GroupMemoryTest {
     }
 
     @Test
-    void anAssignmentThatDoesNotFitIsPostponed() {
+    void assignmentThatDoesNotFitIsPostponed() {
         IntStream.range(0, 100).forEach(i -> driver.createTopic("p" + i, 100));
         for (int i = 0; i < 60; i++) {
             heartbeat(Requests.join("m" + i).setSubscribedTopicRegex("p.*").setServerAssignor("range"));
@@ -210,7 +210,7 @@ class GroupMemoryTest {
     }
 
     @Test
-    void aMillionOffsetsFitTheShareOfOneUserInA512MegabyteHeap() {
+    void millionOffsetsFitOneUsersShareOf512MegabyteHeap() {
         int partitions = 10_000;
         driver.createTopic("wide", partitions);
         budget((512L << 20) / 4, true);
@@ -230,7 +230,7 @@ class GroupMemoryTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void theAccountEqualsARecountAndReturnsToZero(long seed) {
+    void accountMatchesRecountAndReturnsToZero(long seed) {
         Random random = new Random(seed);
         long budget = seed % 2 == 0 ? 30_000 : BUDGET;
         budget(budget, seed % 3 == 0);

@@ -27,12 +27,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Groups and their partitions page by page: each once, in order, whatever the size of a page. */
+/** Tests that pagination returns every group and partition once and in order, for any page size. */
 class GroupPagesTest {
     private static final GroupListing ALL = GroupListing.of(List.of(), List.of());
 
     @Test
-    void groupsOfSeveralPartitionsComeEachOnceInOrder() {
+    void groupsOfSeveralPartitionsAreListedOnceInOrder() {
         List<CoreDriver> partitions = List.of(CoreDriver.withoutDelay(), CoreDriver.withoutDelay());
         partitions.forEach(driver -> driver.createTopic("t", 1));
         TreeSet<String> expected = new TreeSet<>();
@@ -40,7 +40,7 @@ class GroupPagesTest {
             String group = "tenant-" + i % 3 + "." + i;
             CoreDriver driver = partitions.get(i % 7 == 0 ? 0 : 1);
             if (i % 5 == 0) {
-                driver.join(group, ""); // a member, and no offset
+                driver.join(group, ""); // a group with a member but no offsets
             } else {
                 assertThat(driver.commit(group, "", -1, "t", 0, i)).isEqualTo(Errors.NONE);
             }
@@ -63,9 +63,9 @@ class GroupPagesTest {
         assertThat(found).containsExactlyElementsOf(expected);
     }
 
-    /** Against a plain list of all partitions. */
+    /** Compares the pages with a plain list of all partitions. */
     @Property(tries = 300)
-    void partitionsComeEachOnceInOrder(@ForAll long seed, @ForAll @IntRange(min = 1, max = 30) int max) {
+    void partitionsAreListedOnceInOrder(@ForAll long seed, @ForAll @IntRange(min = 1, max = 30) int max) {
         Random random = new Random(seed);
         CoreDriver driver = CoreDriver.withoutDelay();
         List<TopicImage> topics = new ArrayList<>();

@@ -27,7 +27,7 @@ class LagHistoryTest {
     }
 
     @Test
-    void stepsWithoutAnAnswerAreUnknown() {
+    void stepsWithoutMeasurementAreUnknown() {
         census(0, Map.of("other", 1L));
         census(1, Map.of("g", 5L));
         census(3, Map.of("g", 7L));
@@ -41,7 +41,7 @@ class LagHistoryTest {
     }
 
     @Test
-    void anHourIsKept() {
+    void retainsOneHour() {
         for (int step = 0; step < 2 * LagHistory.STEPS; step++) {
             census(step, Map.of("g", (long) step));
         }
@@ -53,7 +53,7 @@ class LagHistoryTest {
     }
 
     @Test
-    void groupsThatComeAndGoTakeNoMoreThanTheirPlaces() {
+    void shortLivedGroupsStayWithinGroupLimit() {
         census(
                 0,
                 IntStream.range(0, LagHistory.MAX_GROUPS)

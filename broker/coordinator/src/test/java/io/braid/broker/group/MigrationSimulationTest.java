@@ -39,8 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members of both protocols that come, leave and die in one group, which changes its protocol back and forth under them,
- * restarts included. At no time do two of them have one partition; at the end every partition has an owner.
+ * Simulates members of both protocols that join, leave and crash in one group, which migrates back and forth across
+ * coordinator restarts. No partition may ever have two owners, and every partition must have one at the end.
  */
 class MigrationSimulationTest {
     private static final int PARTITIONS = 7;
@@ -93,7 +93,7 @@ class MigrationSimulationTest {
             leaving.owned = Set.of();
             leaving.leave();
         } else if (what == 3 && !consumers.isEmpty() && random.nextInt(3) == 0) {
-            consumers.remove(random.nextInt(consumers.size())); // dies without a word
+            consumers.remove(random.nextInt(consumers.size())); // crashes without leaving
         } else if (what == 4 && random.nextInt(3) == 0) {
             h.restart();
             consumers.forEach(Consumer::onDisconnect);
@@ -124,7 +124,7 @@ class MigrationSimulationTest {
         }
         Set<Integer> owned = new HashSet<>();
         consumers.forEach(c -> owned.addAll(c.owned));
-        assertEquals(consumers.isEmpty() ? 0 : PARTITIONS, owned.size(), () -> "left out: " + consumers);
+        assertEquals(consumers.isEmpty() ? 0 : PARTITIONS, owned.size(), () -> "unassigned partitions: " + consumers);
         h.restart();
     }
 
@@ -197,7 +197,10 @@ class MigrationSimulationTest {
         }
     }
 
-    /** As the consumer of kafka-clients: one request at a time, a cooperative one keeps what it has while it joins. */
+    /**
+     * Models the kafka-clients consumer: one request at a time, and a cooperative member keeps its partitions while it
+     * joins.
+     */
     private final class Classic extends Consumer {
         private final boolean cooperative;
         private boolean mustJoin = true;
@@ -310,7 +313,7 @@ class MigrationSimulationTest {
                     (turn, reply) -> new SyncGroup(request, from(5), reply).decide(turn), syncing::add);
         }
 
-        /** Cooperative: who has what another should have loses it now, and the other gets it in the next round. */
+        /** Assigns cooperatively: a partition that moves is revoked in this round and assigned in the next. */
         private void assign(JoinGroupResponseData group, SyncGroupRequestData request) {
             Map<String, Set<Integer>> has = new TreeMap<>();
             group.members().forEach(m -> {
@@ -349,13 +352,13 @@ class MigrationSimulationTest {
             ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(response.assignment()))
                     .partitions()
                     .forEach(p -> given.add(p.partition()));
-            mustJoin = !given.containsAll(owned); // it gave something up, and says so
+            mustJoin = !given.containsAll(owned); // rejoin to acknowledge a revocation
             owned = given;
         }
 
         @Override
         void onDisconnect() {
-            if (joinSent || syncSent) { // the answer will not come
+            if (joinSent || syncSent) { // the response is lost
                 joinSent = false;
                 syncSent = false;
                 mustJoin = true;

@@ -35,7 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose members change from the classic to the consumer protocol and back while they work (KIP-848). */
+/** Tests online migration between the classic and the consumer protocol (KIP-848). */
 class MigrationTest {
     private static final String G = GroupHarness.GROUP;
     private static final String COOPERATIVE = "cooperative-sticky";
@@ -50,7 +50,7 @@ class MigrationTest {
     }
 
     @Test
-    void aClassicGroupBecomesAConsumerGroupAndSharesItsPartitions() {
+    void classicGroupUpgradesAndSharesItsPartitions() {
         Classic a = new Classic();
         a.startGroup(0, 1, 2, 3);
 
@@ -58,12 +58,12 @@ class MigrationTest {
 
         assertEquals(Errors.NONE.code(), b.errorCode());
         assertEquals(GroupType.CONSUMER, group().type());
-        assertTrue(given(b).isEmpty(), "a has everything still");
+        assertTrue(given(b).isEmpty(), "a still owns all partitions");
         assertEquals(Errors.REBALANCE_IN_PROGRESS, a.heartbeat());
         a.join();
-        assertEquals(1, a.generation, "it has to revoke in its generation");
+        assertEquals(1, a.generation, "a must revoke in its current generation");
         assertEquals(List.of(0, 1), a.sync());
-        assertNull(given(h.heartbeat(beat("b", b.memberEpoch()))), "a did not say yet that it revoked");
+        assertNull(given(h.heartbeat(beat("b", b.memberEpoch()))), "a has not acknowledged the revocation yet");
         a.join();
         assertEquals(b.memberEpoch(), a.generation);
         assertEquals(List.of(0, 1), a.sync());
@@ -79,7 +79,7 @@ class MigrationTest {
     }
 
     @Test
-    void anEagerMemberGivesUpEverythingWhenItJoins() {
+    void eagerMemberRevokesEverythingOnJoin() {
         Classic a = new Classic();
         a.startGroup(0, 1, 2, 3);
         ConsumerGroupHeartbeatResponseData b = h.heartbeat(join("b", "orders"));
@@ -96,7 +96,7 @@ class MigrationTest {
     }
 
     @Test
-    void theLastConsumerMemberLeavesAClassicGroupBehind() {
+    void groupDowngradesWhenLastConsumerMemberLeaves() {
         Classic a = new Classic();
         a.startGroup(0, 1, 2, 3);
         h.heartbeat(join("b", "orders"));
@@ -111,7 +111,7 @@ class MigrationTest {
         assertEquals(Errors.REBALANCE_IN_PROGRESS, a.heartbeat(), "its generation is known");
         int before = a.generation;
         a.join();
-        assertEquals(a.id, a.leader, "clients assign again");
+        assertEquals(a.id, a.leader, "assignment is client-side again");
         assertTrue(a.generation > before);
         assertEquals(List.of(0, 1, 2, 3), a.sync(0, 1, 2, 3));
         h.restart();
@@ -120,7 +120,7 @@ class MigrationTest {
     }
 
     @Test
-    void aSilentConsumerMemberEndsTheMixtureToo() {
+    void groupDowngradesWhenLastConsumerMemberTimesOut() {
         Classic a = new Classic();
         a.startGroup(0, 1, 2, 3);
         h.heartbeat(join("b", "orders"));
@@ -149,7 +149,7 @@ class MigrationTest {
     }
 
     @Test
-    void aNewClassicMemberJoinsAConsumerGroup() {
+    void newClassicMemberJoinsConsumerGroup() {
         h.heartbeat(join("b", "orders"));
         Classic a = new Classic();
         assertEquals(Errors.MEMBER_ID_REQUIRED, a.join());
@@ -168,7 +168,7 @@ class MigrationTest {
     }
 
     @Test
-    void aClassicMemberThatDoesNotJoinInTimeIsTakenOut() {
+    void classicMemberThatDoesNotRejoinInTimeIsRemoved() {
         Classic a = new Classic();
         a.startGroup(0, 1, 2, 3);
         ConsumerGroupHeartbeatResponseData b = h.heartbeat(join("b", "orders"));
@@ -182,7 +182,7 @@ class MigrationTest {
     }
 
     @Test
-    void aStaticClassicMemberComesBackToWhatItHad() {
+    void staticClassicMemberKeepsAssignmentOnRejoin() {
         h.heartbeat(join("b", "orders"));
         Classic a = new Classic();
         a.instance = "i";
@@ -204,11 +204,11 @@ class MigrationTest {
         assertEquals(Errors.FENCED_INSTANCE_ID, a.heartbeat());
         ConsumerGroupHeartbeatResponseData upgraded =
                 h.heartbeat(join("new", "orders").setInstanceId("i"));
-        assertEquals(2, given(upgraded).get(orders).size(), "the same instance, now of the consumer protocol");
+        assertEquals(2, given(upgraded).get(orders).size(), "the same instance, now using the consumer protocol");
     }
 
     @Test
-    void theLastConsumerMemberComesBackAsAClassicOne() {
+    void lastConsumerMemberRejoinsAsClassicMember() {
         h.heartbeat(join("b", "orders").setInstanceId("i"));
         h.heartbeat(beat("b", -2).setInstanceId("i"));
         Classic a = new Classic();
@@ -226,7 +226,7 @@ class MigrationTest {
     }
 
     @Test
-    void thePolicyMayForbidIt() {
+    void migrationPolicyCanPreventUpgrade() {
         h = new GroupHarness(new ConsumerGroupConfig(
                 45_000, 5_000, image -> 0, 10, List.of("uniform"), MigrationPolicy.DISABLED, 4_096));
         orders = h.createTopic("orders", 4);
@@ -239,7 +239,7 @@ class MigrationTest {
     }
 
     @Test
-    void aGroupThatIsNotOfConsumersStaysWhatItIs() {
+    void groupWithOtherProtocolTypeIsNotUpgraded() {
         Classic connect = new Classic();
         connect.protocolType = "connect";
         connect.startGroup(0);
@@ -250,7 +250,7 @@ class MigrationTest {
     }
 
     @Test
-    void anEmptyClassicGroupMakesWay() {
+    void emptyClassicGroupIsReplaced() {
         Classic a = new Classic();
         a.startGroup(0, 1, 2, 3);
         leave(a.id);
@@ -278,7 +278,7 @@ class MigrationTest {
         return new RequestInfo("classic", "/127.0.0.1", version);
     }
 
-    /** A consumer of the classic protocol, cooperative unless it is told to own nothing. */
+    /** A classic protocol consumer, which is cooperative unless configured to report no owned partitions. */
     private final class Classic {
         String id = "";
         String instance;
@@ -325,7 +325,7 @@ class MigrationTest {
             return Errors.forCode(joined.errorCode());
         }
 
-        /** Syncs; a leader gives itself the partitions. Returns what it then has. */
+        /** Syncs and returns the resulting assignment. A leader assigns the given partitions to itself. */
         List<Integer> sync(int... partitions) {
             SyncGroupRequestData request = new SyncGroupRequestData()
                     .setGroupId(G)

@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Committed offsets: who may commit, how they are read, when they go; and the groups that they make. */
+/** Tests committing, fetching and expiring offsets, and the administration of their groups. */
 class OffsetsTest {
     private static final long RETENTION_MS = 3_600_000;
     private static final long CHECK_MS = 60_000;
@@ -45,10 +45,10 @@ class OffsetsTest {
         driver.createTopic("u", 3);
     }
 
-    // ---- who may commit
+    // ---- commit validation
 
     @Test
-    void anyoneCommitsForAGroupWithoutMembers() {
+    void anyClientCanCommitForEmptyGroup() {
         assertThat(driver.commit("g", "", -1, "t", 1, 42)).isEqualTo(Errors.NONE);
         assertThat(driver.committed("g", "t", 1)).isEqualTo(42);
         assertThat(driver.committed("g", "t", 2)).isEqualTo(-1);
@@ -56,7 +56,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aGroupWithMembersTakesCommitsOfItsMembersAndGenerationOnly() {
+    void nonEmptyGroupAcceptsOnlyCommitsOfCurrentMembers() {
         String member = stable("g");
         assertThat(driver.commit("g", "", -1, "t", 0, 1)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(driver.commit("g", "other", 1, "t", 0, 1)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
@@ -64,9 +64,9 @@ class OffsetsTest {
         assertThat(driver.commit("g", member, 1, "t", 0, 1)).isEqualTo(Errors.NONE);
     }
 
-    /** The limit is 10 here. Kafka counts characters too, and looks at the member first. */
+    /** The limit is 10 here. Kafka also counts characters, and validates the member first. */
     @Test
-    void theTextOfACommitIsMeasuredInCharacters() {
+    void offsetMetadataIsMeasuredInCharacters() {
         assertThat(driver.commit(withText("é".repeat(10)), 9)).isEqualTo(Errors.NONE);
         assertThat(driver.commit(withText("e".repeat(11)), 9)).isEqualTo(Errors.OFFSET_METADATA_TOO_LARGE);
         stable("g");
@@ -88,7 +88,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aGroupThatCannotBeDescribedIsUnknownOrOfAnotherType() {
+    void describeDistinguishesUnknownGroupFromWrongType() {
         driver.commit("offsets", "", -1, "t", 1, 42);
         assertThat(describeAsConsumerGroup("offsets").errorMessage())
                 .isEqualTo("Group offsets is not a consumer group.");
@@ -103,7 +103,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aMemberMayCommitWhileOthersJoinButNotBeforeItHasItsNewAssignment() {
+    void memberCanCommitWhilePreparingButNotWhileCompletingRebalance() {
         String member = stable("g");
         driver.join("g", "");
         assertThat(driver.commit("g", member, 1, "t", 0, 1)).isEqualTo(Errors.NONE);
@@ -112,14 +112,14 @@ class OffsetsTest {
     }
 
     @Test
-    void aGenerationOfAGroupThatIsNotThereIsRefused_KIP848() {
+    void commitWithGenerationForUnknownGroupIsRejected_KIP848() {
         OffsetCommitRequestData request = request("gone", "t", 0, 1).setGenerationIdOrMemberEpoch(3);
         assertThat(driver.commit(request, 8)).isEqualTo(Errors.ILLEGAL_GENERATION);
         assertThat(driver.commit(request, 9)).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
     }
 
     @Test
-    void aCommitCountsAsAHeartbeat() {
+    void commitCountsAsHeartbeat() {
         String member = stable("g");
         driver.pass(CoreDriver.SESSION_MS - 1);
         driver.commit("g", member, 1, "t", 0, 1);
@@ -128,7 +128,7 @@ class OffsetsTest {
     }
 
     @Test
-    void unknownPartitionsAndLongTextsAreRefusedOneByOne() {
+    void unknownPartitionsAndLargeMetadataAreRejectedPerPartition() {
         assertThat(driver.commit("g", "", -1, "nope", 0, 1)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(driver.commit("g", "", -1, "t", 3, 1)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         OffsetCommitRequestData request = request("g", "t", 0, 1);
@@ -139,7 +139,7 @@ class OffsetsTest {
     }
 
     @Test
-    void topicsComeByIdFromVersionTen_KIP848() {
+    void topicsAreIdentifiedByIdFromVersionTen_KIP848() {
         OffsetCommitRequestData request = request("g", "", 2, 9);
         request.topics().get(0).setTopicId(topicId);
         assertThat(driver.commit(request, 10)).isEqualTo(Errors.NONE);
@@ -148,7 +148,7 @@ class OffsetsTest {
         assertThat(driver.commit(request, 10)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
     }
 
-    // ---- how they are read
+    // ---- fetching
 
     @Test
     void allOffsetsAreReadWhenNoTopicsAreNamed() {
@@ -164,7 +164,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aTopicThatIsUnknownByIdIsAnErrorOfItsOwn() {
+    void unknownTopicIdHasDedicatedError() {
         OffsetFetchRequestGroup request = new OffsetFetchRequestGroup()
                 .setGroupId("g")
                 .setTopics(List.of(new OffsetFetchRequestTopics()
@@ -174,10 +174,10 @@ class OffsetsTest {
                 .isEqualTo(Errors.UNKNOWN_TOPIC_ID.code());
     }
 
-    // ---- when they go
+    // ---- expiry and deletion
 
     @Test
-    void offsetsOfAnEmptyGroupExpireAfterTheirRetentionSinceItWasEmptied_KIP211() {
+    void offsetRetentionStartsWhenGroupBecomesEmpty_KIP211() {
         String member = stable("g");
         driver.commit("g", member, 1, "t", 0, 1);
         driver.pass(CoreDriver.SESSION_MS / 2);
@@ -191,7 +191,7 @@ class OffsetsTest {
     }
 
     @Test
-    void offsetsOfASubscribedTopicStayThoseOfOthersExpire_KIP211() {
+    void onlyOffsetsOfUnsubscribedTopicsExpire_KIP211() {
         String member = stable("g");
         driver.commit("g", member, 1, "t", 0, 1);
         driver.commit("g", member, 1, "u", 0, 2);
@@ -204,7 +204,7 @@ class OffsetsTest {
     }
 
     @Test
-    void anOldClientSaysHowLongItsOffsetsStay() {
+    void oldClientSetsItsOwnRetentionTime() {
         driver.commit(request("g", "t", 0, 1).setRetentionTimeMs(100_000), 4);
         driver.pass(99_000);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(1);
@@ -213,7 +213,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aTopicThatIsMadeAnewHasNoOffsets() {
+    void recreatedTopicHasNoOffsets() {
         driver.commit("g", "", -1, "t", 0, 5);
         TopicImage before = makeAnew("t");
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
@@ -221,9 +221,9 @@ class OffsetsTest {
         assertThat(decision.records()).containsExactly(new OffsetRemoved("g", "t", topicId, 0));
     }
 
-    /** The coordinator hears of the deletion after members have. */
+    /** The coordinator learns of the deletion later than the members do. */
     @Test
-    void offsetsOfATopicThatWasMadeAnewStayWhenTheFormerOneIsForgotten() {
+    void offsetsOfRecreatedTopicSurviveCleanupOfOldTopic() {
         driver.commit("g", "", -1, "t", 0, 5);
         driver.commit("g", "", -1, "t", 1, 6);
         TopicImage before = makeAnew("t");
@@ -236,7 +236,7 @@ class OffsetsTest {
         assertThat(CoreDriver.stateOf(driver.core)).hasSize(1);
     }
 
-    /** Deletes a topic and creates one with its name; the topic that is gone. */
+    /** Deletes and recreates a topic, and returns the deleted one. */
     private TopicImage makeAnew(String name) {
         TopicImage before = driver.image().topic(name).orElseThrow();
         var unused = driver.controller.submit(new Command.DeleteTopics(List.of(Command.TopicRef.named(name))));
@@ -260,7 +260,7 @@ class OffsetsTest {
     // ---- groups
 
     @Test
-    void aGroupIsDeletedWithItsOffsetsOnceItIsEmpty() {
+    void emptyGroupIsDeletedWithItsOffsets() {
         String member = stable("g");
         driver.commit("g", member, 1, "t", 0, 1);
         assertThat(deleteGroup("g")).isEqualTo(Errors.NON_EMPTY_GROUP);
@@ -281,7 +281,7 @@ class OffsetsTest {
     }
 
     @Test
-    void aGroupIsDescribedWithItsMembersAndOneThatIsNotThereAsDead_KIP1043() {
+    void describeReturnsMembersOrReportsUnknownGroupAsDead_KIP1043() {
         String member = stable("g");
         DescribedGroup found = describe("g", 5);
         assertThat(found.groupState()).isEqualTo("Stable");

@@ -22,10 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients that join, sync, beat, commit, leave and fall silent at random, restarts of the coordinator among them, and
- * clients whose place another process took or that wake up after their generation. After every step: no partition has two
- * owners in one generation, a generation never goes back and begins with all who are in it, an assignment is told as it was
- * written, who is out of date is refused, who is silent too long is gone, and the log replayed gives the state there is.
+ * Simulates clients that randomly join, sync, heartbeat, commit, leave, crash, get replaced or use stale generations,
+ * across coordinator restarts. After every step: no partition has two owners in one generation, generations never
+ * decrease and include all joined members, members receive the assignment that was written, stale requests are
+ * rejected, expired members are removed, and replaying the log yields the current state.
  */
 class RandomGroupsTest {
     private static final int PARTITIONS = 12;
@@ -36,14 +36,14 @@ class RandomGroupsTest {
     private final Map<String, Integer> generations = new HashMap<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, ClassicGroupChanged> written = new HashMap<>();
-    /** When a member was last heard of, by group and member id; and when the coordinator began anew, which forgives. */
+    /** The time of each member's last request, by group and member id. A coordinator restart renews all sessions. */
     private final Map<String, Long> heard = new HashMap<>();
-    /** Everybody who ever was, for requests of the past. */
+    /** All clients that ever existed, for sending stale requests. */
     private final List<Client> everybody = new ArrayList<>();
 
     private int checked;
 
-    /** A client that does what a consumer does, one request at a time. */
+    /** A client that behaves like a consumer, with one request at a time. */
     private static final class Client {
         final String group;
         final String instanceId;
@@ -77,7 +77,7 @@ class RandomGroupsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void nobodySharesAPartitionAndTheLogSaysItAll(long seed) {
+    void partitionsHaveOneOwnerAndReplayMatchesState(long seed) {
         Random random = new Random(seed);
         driver.createTopic("t", PARTITIONS);
         for (int step = 0; step < STEPS; step++) {
@@ -141,7 +141,7 @@ class RandomGroupsTest {
         }
         int what = random.nextInt(20);
         if (what == 0) {
-            clients.remove(client); // killed: it says nothing any more
+            clients.remove(client); // crashes without leaving
         } else if (what == 1 && !client.memberId.isEmpty()) {
             driver.leave(
                     client.group,
@@ -162,7 +162,7 @@ class RandomGroupsTest {
         }
     }
 
-    /** Somebody asks with what it knew, or with a generation before: it is believed only if that is how things are. */
+    /** Sends a request with a possibly stale identity or generation, which must succeed only if both are current. */
     private void outOfDate(Client client, Random random) {
         int generation = client.joinedGeneration - random.nextInt(2);
         if (client.memberId.isEmpty() || generation < 0) {
@@ -213,7 +213,7 @@ class RandomGroupsTest {
                 .findFirst();
     }
 
-    /** Whether the coordinator has this client, in the place of its instance if it has one, in that generation. */
+    /** Returns whether the client is a member in that generation and, if it is static, still owns its instance id. */
     private boolean isMember(Client client, int generation) {
         return group(client.group)
                 .filter(group -> group.generation() == generation)
@@ -248,7 +248,7 @@ class RandomGroupsTest {
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     private boolean takeJoin(Client client) {
         if (client.joining == null || !client.joining.isDone()) {
@@ -313,7 +313,7 @@ class RandomGroupsTest {
 
     // ---- invariants
 
-    /** A generation has those in it who joined for it, and static members who may be away. */
+    /** Checks that a generation holds the members that joined it, plus static members that may be absent. */
     private void checkJoins() {
         List<JoinGroupResponseData> fresh = new ArrayList<>();
         List<String> groups = new ArrayList<>();
@@ -350,7 +350,7 @@ class RandomGroupsTest {
                         && client.joinedGeneration >= generation);
     }
 
-    /** An assignment is that of the generation as it was written, and of nobody else. */
+    /** Checks that each member received its own assignment, as written for the generation. */
     private void checkSyncs() {
         for (Client client : everybody) {
             if (client.syncing == null || client.syncing.answer == null || client.syncChecked) {
@@ -359,7 +359,7 @@ class RandomGroupsTest {
             client.syncChecked = true;
             if (client.syncing.answer.errorCode() == Errors.NONE.code()) {
                 ClassicGroupChanged last = written.get(client.group);
-                assertThat(last.generation()).as("generation that is told").isEqualTo(client.generation);
+                assertThat(last.generation()).as("generation of the sync response").isEqualTo(client.generation);
                 assertThat(last.members())
                         .filteredOn(member -> member.memberId().equals(client.memberId))
                         .singleElement()
@@ -370,7 +370,7 @@ class RandomGroupsTest {
         }
     }
 
-    /** Whoever is in a group that is at rest was heard of within its session. */
+    /** Checks that no member of a stable group has exceeded its session timeout. */
     private void checkSessions() {
         for (Group of : driver.core.groups()) {
             ClassicGroup group = (ClassicGroup) of;
@@ -379,7 +379,7 @@ class RandomGroupsTest {
                     long silentMs =
                             driver.nowMs - heard.getOrDefault(group.groupId() + member.memberId(), driver.nowMs);
                     assertThat(silentMs)
-                            .as("silence of %s", member.memberId())
+                            .as("time since the last request of %s", member.memberId())
                             .isLessThanOrEqualTo(CoreDriver.SESSION_MS);
                 }
                 assertThat(group.members().stream()

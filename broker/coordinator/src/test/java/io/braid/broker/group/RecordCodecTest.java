@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bytes of the records as docs/internals/on-disk-format.md has them, in both layouts. */
+/** Tests the bytes of both record layouts against docs/internals/on-disk-format.md. */
 class RecordCodecTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final ClassicGroupChanged.Member MEMBER =
@@ -43,10 +43,10 @@ class RecordCodecTest {
         assertThat(codec.writesNewest()).isTrue();
     }
 
-    // ---- as the first releases wrote them, and read them while they are in the cluster
+    // ---- the legacy layout, used while the first releases are in the cluster
 
     @Test
-    void aCommittedOffsetOfTheFirstLayout() {
+    void committedOffsetInLegacyLayout() {
         assertBytes(
                 new OffsetCommitted("g", "t", topic, 3, new CommittedOffset(42, -1, "", 1_700_000_000_000L, -1)),
                 "00000167" + hex(topic) + "03",
@@ -54,12 +54,12 @@ class RecordCodecTest {
     }
 
     @Test
-    void aRemovedOffsetOfTheFirstLayout() {
+    void removedOffsetInLegacyLayout() {
         assertBytes(new OffsetRemoved("g", "t", topic, 300), "00000167" + hex(topic) + "ac02", null);
     }
 
     @Test
-    void aClassicGroupOfTheFirstLayout() {
+    void classicGroupInLegacyLayout() {
         assertBytes(
                 GROUP,
                 "00010167",
@@ -69,17 +69,17 @@ class RecordCodecTest {
     }
 
     @Test
-    void anOffsetOfTheFirstLayoutIsVoidOnceItsTopicIsGone() {
+    void legacyOffsetOfDeletedTopicIsIgnored() {
         byte[] key = HEX.parseHex("00000167" + hex(new Uuid(1, 2)) + "03");
         assertThat(codec.read(key, HEX.parseHex("00540100" + "80a0abfef962" + "0100")))
                 .isNull();
         assertThat(codec.read(key, null)).isNull();
     }
 
-    // ---- as Kafka lays them out
+    // ---- Kafka's layout
 
     @Test
-    void aCommittedOffsetOfKafkasLayout() {
+    void committedOffsetInKafkaLayout() {
         upgrade();
         assertBytes(
                 new OffsetCommitted("g", "t", topic, 3, new CommittedOffset(42, 7, "m", 1_700_000_000_000L, -1)),
@@ -94,7 +94,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void aClassicGroupOfKafkasLayout() {
+    void classicGroupInKafkaLayout() {
         upgrade();
         assertBytes(
                 GROUP,
@@ -110,9 +110,9 @@ class RecordCodecTest {
         assertBytes(new ClassicGroupRemoved("g"), "0002" + "000167", null);
     }
 
-    /** The schemas that monitors have: OffsetCommitKey and GroupMetadataKey with version 3 of their values. */
+    /** Uses the schemas of lag monitors: OffsetCommitKey and GroupMetadataKey with version 3 values. */
     @Test
-    void aReaderOfKafkasTopicFindsOffsetsAndMembers() {
+    void kafkaReaderDecodesOffsetsAndMembers() {
         upgrade();
         Schema commitKey = new Schema(
                 new Field("version", Type.INT16),
@@ -172,9 +172,9 @@ class RecordCodecTest {
         return fields;
     }
 
-    /** Kafka's readers look at the first two bytes of a key, and skip those that they do not know. */
+    /** Kafka's readers check the first two bytes of a key and skip unknown types. */
     @Test
-    void recordsOfAnotherKindHaveKeysThatKafkaDoesNotUse() {
+    void otherRecordTypesUseKeysThatKafkaDoesNotUse() {
         upgrade();
         for (int type = ConsumerGroupRecord.FIRST_TYPE; type < ConsumerGroupRecord.FIRST_TYPE + 6; type++) {
             byte[] key = codec.layout().key(new Own((byte) type));
@@ -201,11 +201,11 @@ class RecordCodecTest {
         public void writeValue(ByteWriter out) {}
     }
 
-    // ---- which is which
+    // ---- layout detection
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 7, 100, 127, 128, 255, 256, 257, 300, 1000, 16_384, 32_767})
-    void aKeyTellsItsLayoutHoweverLongTheIdOfTheGroup(int length) {
+    void keyIdentifiesLayoutForAnyGroupIdLength(int length) {
         String group = "g".repeat(length);
         List<GroupRecord> removals = List.of(
                 new ClassicGroupRemoved(group),
@@ -224,7 +224,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void whatIsNotOursIsRefused() {
+    void invalidRecordsAreRejected() {
         assertThatThrownBy(() -> codec.read(new byte[] {0}, null)).isInstanceOf(MalformedException.class);
         assertThatThrownBy(() -> codec.read(new byte[] {0, 0}, null)).isInstanceOf(MalformedException.class);
         assertThatThrownBy(() -> codec.read(new byte[] {0, 15, 1, 'g'}, null))

@@ -33,7 +33,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void anOffsetCountsWhenItsTransactionIsCommitted() {
+    void offsetTakesEffectWhenTransactionCommits() {
         driver.commit("g", "", -1, "t", 0, 5);
         assertThat(commit("g", "", -1, 0, 7, 1)).isEqualTo(Errors.NONE);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(5);
@@ -43,7 +43,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void anOffsetOfAnAbortedTransactionNeverCounts() {
+    void offsetOfAbortedTransactionIsDiscarded() {
         commit("g", "", -1, 0, 7, 1);
         end(false, 1);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
@@ -51,7 +51,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void whoAsksForStableOffsetsIsToldToComeAgain() {
+    void stableFetchGetsRetriableErrorWhileOffsetIsPending() {
         driver.commit("g", "", -1, "t", 0, 5);
         driver.commit("g", "", -1, "t", 1, 6);
         commit("g", "", -1, 0, 7, 1);
@@ -76,7 +76,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void anEndOfAnEarlierTransactionDoesNotTouchThisOne() {
+    void outcomeOfEarlierTransactionDoesNotAffectCurrentOne() {
         commit("g", "", -1, 0, 7, 2);
         end(true, 1);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
@@ -84,26 +84,26 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aCommitThatComesAfterTheEndOfItsTransactionIsRefused() {
+    void commitAfterEndOfTransactionIsRejected() {
         end(false, 3);
         assertThat(commit("g", "", -1, 0, 7, 3)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
         assertThat(commit("g", "", -1, 0, 7, 4)).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void membersThatAreFencedCommitNothing() {
+    void fencedMembersCannotCommit() {
         String member = driver.join("g", "").answer.memberId();
         driver.sync("g", 1, member, member);
         assertThat(commit("g", member, 1, 0, 7, 1)).isEqualTo(Errors.NONE);
         assertThat(commit("g", member, 2, 0, 7, 1)).isEqualTo(Errors.ILLEGAL_GENERATION);
         assertThat(commit("g", "other", 1, 0, 7, 1)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(commit("g", "", -1, 0, 7, 1))
-                .as("older clients name no member")
+                .as("older clients send no member id")
                 .isEqualTo(Errors.NONE);
     }
 
     @Test
-    void aLaterCommitOutsideOfTheTransactionStands() {
+    void laterNonTransactionalCommitWins() {
         commit("g", "", -1, 0, 7, 1);
         driver.pass(10);
         driver.commit("g", "", -1, "t", 0, 20);
@@ -112,7 +112,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void anOffsetOfATopicThatIsGoneMeanwhileIsDropped() {
+    void pendingOffsetOfDeletedTopicIsDropped() {
         commit("g", "", -1, 0, 7, 1);
         var unused = driver.controller.submit(new Command.DeleteTopics(List.of(Command.TopicRef.named("t"))));
         end(true, 1);
@@ -120,7 +120,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aTransactionsOffsetAppliesWhenTheNewCoordinatorsClockIsBehind() {
+    void transactionalOffsetAppliesWhenNewCoordinatorClockIsBehind() {
         driver.commit("g", "", -1, "t", 0, 5);
         failOver(-120_000, false);
 

@@ -3,10 +3,11 @@ package io.braid.broker.transaction;
 import java.util.Objects;
 
 /**
- * A participant is about to hold something of a transaction. Immutable.
+ * A request to add a participant to a transaction before it stores any of the transaction's data. Immutable.
  *
- * @param announced the client announces what it writes to (AddPartitionsToTxn, AddOffsetsToTxn), so that the participant must be known already;
- *     otherwise (KIP-890, Produce from version 12 on, TxnOffsetCommit from version 5 on) it is added, and the transaction begins if none is open
+ * @param announced true if the client adds partitions explicitly (AddPartitionsToTxn, AddOffsetsToTxn), so that the
+ *     participant is only verified. Otherwise (KIP-890: Produce from version 12, TxnOffsetCommit from version 5) the
+ *     participant is added, which starts a transaction if none is open
  */
 public record Join(
         String transactionalId, long producerId, short producerEpoch, Participant participant, boolean announced) {

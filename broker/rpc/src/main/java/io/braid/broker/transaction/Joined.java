@@ -4,10 +4,12 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The answer to a {@link Join}. Immutable.
+ * The response to a {@link Join}. Immutable.
  *
- * @param error NONE when the participant is in the transaction and will be told of its end; else as the coordinator says it, see {@link #forProducer}
- * @param stamp of the transaction: greater than that of every earlier one of the same producer; -1 after an error
+ * @param error NONE if the participant is in the transaction and will be notified of its outcome; otherwise the
+ *     coordinator's error, see {@link #forProducer}
+ * @param stamp the transaction's stamp, which is greater than that of the producer's earlier transactions; -1 after
+ *     an error
  */
 public record Joined(Errors error, long stamp) {
     public Joined {
@@ -19,8 +21,8 @@ public record Joined(Errors error, long stamp) {
     }
 
     /**
-     * The error as a Produce answer has it: what passes becomes NOT_ENOUGH_REPLICAS, upon which every client sends the batch again without a
-     * look for another leader.
+     * Returns the error for a Produce response. Transient errors become NOT_ENOUGH_REPLICAS, on which every client
+     * retries the batch without looking for a new leader.
      */
     public Errors forProducer() {
         return switch (error) {

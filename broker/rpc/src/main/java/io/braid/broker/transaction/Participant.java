@@ -4,19 +4,19 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * What holds a part of a transaction and is told of its end once. Immutable.
+ * A shard or offsets partition that stores part of a transaction and is notified once of its outcome. Immutable.
  *
- * @param id of the shard, or the number of the partition of {@code __consumer_offsets}
+ * @param id the shard id, or the partition number in {@code __consumer_offsets}
  */
 public record Participant(Kind kind, int id) implements Comparable<Participant> {
     private static final Comparator<Participant> ORDER =
             Comparator.comparing(Participant::kind).thenComparingInt(Participant::id);
 
-    /** What it is. */
+    /** The type of a participant. */
     public enum Kind {
         /** A shard with batches of the transaction. */
         SHARD(0),
-        /** A partition of {@code __consumer_offsets} with offsets that groups commit in it. */
+        /** A partition of {@code __consumer_offsets} with offsets committed in the transaction. */
         OFFSETS(1);
 
         private final byte number;
@@ -25,7 +25,7 @@ public record Participant(Kind kind, int id) implements Comparable<Participant> 
             this.number = (byte) number;
         }
 
-        /** As messages between brokers have it. */
+        /** Returns the code used in inter-broker messages. */
         public byte number() {
             return number;
         }

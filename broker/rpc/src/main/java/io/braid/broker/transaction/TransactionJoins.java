@@ -2,13 +2,14 @@ package io.braid.broker.transaction;
 
 import java.util.concurrent.CompletableFuture;
 
-/** How a participant gets into a transaction. Thread-safe; nothing blocks. */
+/** Adds participants to transactions. Thread-safe and non-blocking. */
 public interface TransactionJoins {
     /**
-     * Has the coordinator remember the participant, so that it will be told of the transaction's end. To be called by the participant's leader
-     * before it appends the first thing of a transaction, and again by every new leader; asking twice does no harm.
+     * Registers the participant with the coordinator, so that it will be notified of the transaction's outcome. The
+     * participant's leader must call this before its first append in a transaction, and so must every new leader.
+     * Idempotent.
      *
-     * @return completes on any thread, within a few seconds, never with an exception
+     * @return a future that completes on any thread within a few seconds, never exceptionally
      */
     CompletableFuture<Joined> join(Join request);
 }

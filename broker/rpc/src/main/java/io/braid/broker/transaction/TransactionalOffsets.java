@@ -3,12 +3,16 @@ package io.braid.broker.transaction;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The partitions of {@code __consumer_offsets} that this broker leads, as the coordinator of transactions needs them. Thread-safe; nothing blocks. */
+/**
+ * The transaction coordinator's access to the partitions of {@code __consumer_offsets} that this broker leads.
+ * Thread-safe and non-blocking.
+ */
 public interface TransactionalOffsets {
     /**
-     * Commits or drops the offsets that groups have pending for a producer. Saying it again does no harm.
+     * Commits or discards a producer's pending offsets in all groups of a partition. Idempotent.
      *
-     * @param answer NONE once nothing is pending any more and that is committed; every error passes. Called once, on any thread
+     * @param answer called once, on any thread; NONE means that no offsets are pending and that this is committed.
+     *     All errors are retriable
      */
     void end(int partition, TransactionEnd end, Consumer<Errors> answer);
 }

@@ -6,24 +6,32 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The shards that this broker leads, as the coordinator of transactions needs them. Thread-safe; nothing blocks; answers come once, on any thread.
+ * The transaction coordinator's access to the shards that this broker leads. Thread-safe and non-blocking; each
+ * callback runs once, on any thread.
  */
 public interface TransactionalShards {
     /**
-     * Ends what a producer has open in a shard: one append with a control batch for each of its partitions there. Saying it again does no harm.
+     * Ends a producer's open transaction in a shard, with one append that holds a marker for each affected partition.
+     * Idempotent.
      *
-     * @param leaderEpoch of the shard, as the coordinator knows it; another leader is not meant
-     * @param answer NONE once nothing is open any more and that is committed, also when nothing was; every error passes, and the coordinator comes again
+     * @param leaderEpoch the shard's leader epoch as known to the coordinator; the request applies only to that
+     *     leader
+     * @param answer receives NONE once the markers are committed, or if nothing was open. The coordinator retries
+     *     on any error
      */
     void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> answer);
 
     /**
-     * Ends what a producer has open in some partitions of a shard, for an operator (WriteTxnMarkers).
+     * Ends a producer's open transaction in some partitions of a shard, for an operator (WriteTxnMarkers).
      *
-     * @param answer NONE once it is committed; INVALID_PRODUCER_EPOCH when one of the partitions knows a greater epoch of the producer
+     * @param answer receives NONE once the markers are committed, or INVALID_PRODUCER_EPOCH if a partition has a
+     *     higher producer epoch
      */
     void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> answer);
 
-    /** The partitions of a shard in which the producer has something open; NOT_LEADER_OR_FOLLOWER and none when this broker does not lead it. */
+    /**
+     * Finds the partitions of a shard in which the producer has an open transaction. Reports NOT_LEADER_OR_FOLLOWER and
+     * an empty list if this broker does not lead the shard.
+     */
     void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> answer);
 }

@@ -1,7 +1,7 @@
 /**
- * Transactions: what the shards, which hold their batches, and the coordinator, which decides them, say to each other.
+ * The interface between the shards, which store transactional batches, and the coordinator, which decides transactions.
  *
- * <p>A shard joins a transaction at the first batch there ({@link io.braid.broker.transaction.TransactionJoins}) and is told of
- * its end once, for all partitions in it ({@link io.braid.broker.transaction.TransactionalShards}).
+ * <p>A shard joins a transaction on its first batch ({@link io.braid.broker.transaction.TransactionJoins}) and is
+ * notified of the outcome once for all its partitions ({@link io.braid.broker.transaction.TransactionalShards}).
  */
 package io.braid.broker.transaction;

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPa
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** ConsumerGroupDescribe: groups of the consumer protocol (KIP-848). */
+/** Handles ConsumerGroupDescribe (KIP-848). */
 public final class ConsumerGroupDescribeHandler
         implements ChargingHandler<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
     private final GroupCoordinator groups;
@@ -57,7 +57,10 @@ public final class ConsumerGroupDescribeHandler
         return new ConsumerGroupDescribeResponseData().setGroups(rows);
     }
 
-    /** The group, unless its members have topics that the caller may not know of: then, as in Kafka, nothing but its id. */
+    /**
+     * Returns the group, or only its id and an error if an assignment includes a topic that the caller may not
+     * describe, as Kafka does.
+     */
     private DescribedGroup visible(Caller caller, DescribedGroup group) {
         Predicate<String> topics = GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE);
         boolean all = group.members().stream()

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupHeartbeat (KIP-848). */
+/** Handles ConsumerGroupHeartbeat (KIP-848). */
 public final class ConsumerGroupHeartbeatHandler
         implements AnsweringHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private final GroupCoordinator groups;

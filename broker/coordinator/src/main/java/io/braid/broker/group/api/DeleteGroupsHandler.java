@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteGroups: groups without members, with their offsets. */
+/** Handles DeleteGroups, which deletes empty groups and their offsets. */
 public final class DeleteGroupsHandler implements AnsweringHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** DescribeGroups: groups of the classic protocol, and such as have committed offsets only. */
+/** Handles DescribeGroups for classic groups and for groups that have only offsets. */
 public final class DescribeGroupsHandler
         implements ChargingHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
     private static final int ERROR_MESSAGE = 6;

@@ -12,14 +12,14 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
 
-/** Answers of several groups, which may be in different partitions, as one. */
+/** Combines the responses for several groups, which may belong to different partitions. */
 final class EachGroup {
     private EachGroup() {}
 
     /**
-     * Asks for each item and joins the answers in order.
+     * Submits a request for each item and returns the responses in order.
      *
-     * @param failed the answer for an item whose request failed as a whole
+     * @param failed builds the response for an item whose entire request failed
      */
     static <Q, R> CompletableFuture<List<R>> ask(
             Collection<Q> items, Function<Q, CompletableFuture<R>> ask, BiFunction<Q, Errors, R> failed) {
@@ -31,7 +31,7 @@ final class EachGroup {
                 .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
     }
 
-    /** As {@link #ask}, for responses that grow with the groups: see {@link ChargedRows}. */
+    /** Like {@link #ask}, for responses whose size grows with the groups; see {@link ChargedRows}. */
     static <Q, R extends Message> CompletableFuture<List<R>> describe(
             Collection<Q> items,
             Function<Q, String> groupId,

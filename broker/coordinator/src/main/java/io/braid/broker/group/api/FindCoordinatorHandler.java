@@ -20,7 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * FindCoordinator, of one key or of several (KIP-699): of groups and of transactional ids. Makes their topics when it is first asked.
+ * Handles FindCoordinator for one or several (KIP-699) group ids or transactional ids. Creates the internal topics on
+ * first use.
  */
 public final class FindCoordinatorHandler
         implements AnsweringHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
@@ -34,7 +35,10 @@ public final class FindCoordinatorHandler
     private final Authorizer authorizer;
     private final Function<String, Optional<GatewayView.Node>> gateways;
 
-    /** @param gateways the node that clients of a listener see in place of all brokers, if they do */
+    /**
+     * @param gateways returns the node that a listener's clients see instead of the brokers, if it is a gateway
+     *     listener
+     */
     public FindCoordinatorHandler(
             GroupCoordinator groups,
             TransactionCoordinator transactions,
@@ -64,7 +68,7 @@ public final class FindCoordinatorHandler
         ResourceType resource = ofGroups ? ResourceType.GROUP : ResourceType.TRANSACTIONAL_ID;
         Errors forbidden = ofGroups ? Errors.GROUP_AUTHORIZATION_FAILED : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         Optional<GatewayView.Node> gateway = gateways.apply(caller.listener());
-        String listener = gateway.isPresent() ? ReplicationApis.LISTENER : caller.listener(); // that all brokers have
+        String listener = gateway.isPresent() ? ReplicationApis.LISTENER : caller.listener(); // every broker has this listener
         CompletableFuture<List<Coordinator>> coordinators =
                 ofGroups ? groups.find(keys, listener) : transactions.find(keys, listener);
         return coordinators.thenApply(found -> {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** What the handlers of groups ask of the authorizer. */
+/** Authorization checks shared by the group handlers. */
 final class GroupAccess {
     private GroupAccess() {}
 
@@ -16,7 +16,7 @@ final class GroupAccess {
         return authorizer.allows(caller, operation, ResourceType.GROUP, groupId);
     }
 
-    /** Whether the caller may do it to the topic of a name. */
+    /** Returns a test of whether the caller may perform the operation on a topic. */
     static Predicate<String> topics(Authorizer authorizer, Caller caller, AclOperation operation) {
         return topic -> authorizer.allowsOnTopic(caller, operation, topic);
     }
@@ -26,7 +26,7 @@ final class GroupAccess {
         return new RequestInfo(caller.clientId(), host(caller), version, all);
     }
 
-    /** The same of one that is to be given partitions. */
+    /** Returns the request info of a member that will be assigned partitions, including its topic permissions. */
     static RequestInfo member(Authorizer authorizer, Caller caller, short version) {
         TopicAccess access = new TopicAccess(
                 caller.principal().toString(), topics(authorizer.quietly(), caller, AclOperation.DESCRIBE));

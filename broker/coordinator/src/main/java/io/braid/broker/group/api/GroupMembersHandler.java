@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeGroupMembers: a group without its partitions, and its lag over time as this coordinator has seen it. */
+/**
+ * Handles DescribeGroupMembers: returns a group's members and its lag history on this coordinator, but no partitions.
+ */
 public final class GroupMembersHandler implements AnsweringHandler<GroupMembersRequest, GroupMembersResponse> {
     private final GroupCoordinator groups;
     private final LagHistory lags;

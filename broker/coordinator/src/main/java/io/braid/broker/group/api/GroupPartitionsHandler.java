@@ -30,8 +30,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeGroupPartitions: what a group has committed and how far it is behind, in pages. The leaders of the partitions are asked how far
- * these can be read; where one does not answer, that is not known. Topics that the caller may not know of are left out.
+ * Handles DescribeGroupPartitions: returns a page of a group's committed offsets and lag. High watermarks come from the
+ * partition leaders and are unknown if a leader does not respond. Omits topics that the caller may not describe.
  */
 public final class GroupPartitionsHandler implements AnsweringHandler<GroupPartitionsRequest, GroupPartitionsResponse> {
     private static final int MAX_PARTITIONS = 10_000;
@@ -82,7 +82,7 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
         return new GroupPartitionsResponse(error);
     }
 
-    /** How far each row can be read. */
+    /** Fetches the high watermark for each row. */
     private CompletableFuture<PartitionEnd[]> ends(List<Row> rows, ClusterImage image) {
         Map<Integer, List<Integer>> byLeader = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListGroupsPage: ListGroups in pages, and by a prefix. */
+/** Handles ListGroupsPage, which is ListGroups with pagination and a prefix filter. */
 public final class GroupsPageHandler implements AnsweringHandler<GroupsPageRequest, GroupsPageResponse> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Heartbeat of the classic protocol. */
+/** Handles Heartbeat of the classic protocol. */
 public final class HeartbeatHandler implements AnsweringHandler<HeartbeatRequestData, HeartbeatResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
@@ -28,7 +28,10 @@ public final class HeartbeatHandler implements AnsweringHandler<HeartbeatRequest
         return groups.heartbeat(request, GroupAccess.info(caller, version));
     }
 
-    /** While groups are loaded nobody's session ends: members need not hear of it, and some clients take it for fatal. */
+    /**
+     * Hides COORDINATOR_LOAD_IN_PROGRESS, because no session expires during a load and some clients treat the error as
+     * fatal.
+     */
     @Override
     public HeartbeatResponseData failure(short version, HeartbeatRequestData request, Errors error) {
         Errors said = error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : error;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** JoinGroup of the classic protocol. */
+/** Handles JoinGroup of the classic protocol. */
 public final class JoinGroupHandler implements AnsweringHandler<JoinGroupRequestData, JoinGroupResponseData> {
     private static final int NULLABLE_PROTOCOL = 7;
 
@@ -42,7 +42,7 @@ public final class JoinGroupHandler implements AnsweringHandler<JoinGroupRequest
                         .setMemberId(request.memberId()));
     }
 
-    /** Before version 7 there is always a protocol name. */
+    /** The protocol name is not nullable before version 7. */
     private static JoinGroupResponseData inVersion(short version, JoinGroupResponseData answer) {
         return version < NULLABLE_PROTOCOL && answer.protocolName() == null ? answer.setProtocolName("") : answer;
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** LeaveGroup: members go, or are removed by an administrator. */
+/** Handles LeaveGroup from members and administrators. */
 public final class LeaveGroupHandler implements AnsweringHandler<LeaveGroupRequestData, LeaveGroupResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListGroups: those that this broker coordinates; clients ask every broker. */
+/** Handles ListGroups for the groups that this broker coordinates. Clients query every broker. */
 public final class ListGroupsHandler implements AnsweringHandler<ListGroupsRequestData, ListGroupsResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;

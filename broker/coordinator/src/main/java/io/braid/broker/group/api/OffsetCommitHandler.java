@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetCommit: by members, and by consumers that assign their partitions themselves. */
+/** Handles OffsetCommit from group members and from consumers with manual assignment. */
 public final class OffsetCommitHandler implements AnsweringHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;

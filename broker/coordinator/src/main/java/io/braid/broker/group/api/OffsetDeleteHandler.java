@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetDelete (KIP-496). */
+/** Handles OffsetDelete (KIP-496). */
 public final class OffsetDeleteHandler implements AnsweringHandler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;

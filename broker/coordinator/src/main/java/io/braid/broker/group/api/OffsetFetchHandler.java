@@ -22,8 +22,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * OffsetFetch, of one group or of several (KIP-709). Version 1 has no place for an error of the group and says it for each
- * partition.
+ * Handles OffsetFetch for one or several groups (KIP-709). Version 1 has no group-level error code, so it repeats the
+ * error for each partition.
  */
 public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final int BATCHED = 8;

@@ -10,9 +10,9 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** SyncGroup of the classic protocol. */
+/** Handles SyncGroup of the classic protocol. */
 public final class SyncGroupHandler implements AnsweringHandler<SyncGroupRequestData, SyncGroupResponseData> {
-    /** From here on a member says in which protocol it synchronizes (KIP-559). */
+    /** The first version in which a member must name the protocol type and protocol (KIP-559). */
     private static final short PROTOCOL_NAMED = 5;
 
     private final GroupCoordinator groups;

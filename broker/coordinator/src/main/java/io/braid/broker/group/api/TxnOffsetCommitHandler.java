@@ -15,10 +15,10 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** TxnOffsetCommit: offsets that count when the producer's transaction is committed. */
+/** Handles TxnOffsetCommit, whose offsets take effect when the producer's transaction commits. */
 public final class TxnOffsetCommitHandler
         implements AnsweringHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
-    /** Older clients may crash upon COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
+    /** Clients with older versions may crash on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
     private static final int KNOWS_LOADING = 2;
 
     private final GroupCoordinator groups;

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Collects one page of the groups that a caller may see. It reads as many of the coordinator's pages as that takes, so that neither
- * the cursor nor the size of the page depends on hidden groups. Its steps run one after another.
+ * Collects one page of the groups that a caller may see. It reads as many of the coordinator's pages as necessary, so
+ * that neither the cursor nor the page size depends on hidden groups. Its steps run sequentially.
  */
 final class VisibleGroups {
     private final Function<String, CompletableFuture<GroupsPageResponse>> pages;

@@ -1,5 +1,6 @@
 /**
- * The requests of groups on the wire, one handler an API. Each asks the authorizer, hands the request to {@link
- * io.braid.broker.group.GroupCoordinator}, and knows how a failure is said in its versions. Thread-safe; nothing blocks.
+ * The request handlers of the group APIs, one per API. Each authorizes the request, passes it to
+ * {@link io.braid.broker.group.GroupCoordinator}, and encodes failures for each API version. Thread-safe and
+ * non-blocking.
  */
 package io.braid.broker.group.api;

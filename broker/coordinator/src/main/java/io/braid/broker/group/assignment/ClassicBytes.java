@@ -15,22 +15,23 @@ import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 
 /**
- * What consumers of the classic protocol put into its opaque bytes: subscriptions and assignments, by topic name. Names
- * are translated with the image; what it does not know is left out.
+ * Encodes and decodes the subscriptions and assignments that consumers embed in the classic protocol. Topic names are
+ * resolved with the metadata image, and unknown topics are omitted.
  */
 public final class ClassicBytes {
 
     private ClassicBytes() {}
 
     /**
-     * A subscription.
+     * A decoded subscription.
      *
-     * @param topics ascending, each once
-     * @param owned what the member has: nothing if it gives up everything before it joins, as eager assignors do
+     * @param topics sorted, without duplicates
+     * @param owned the member's current partitions; empty with an eager assignor, which revokes everything before
+     *     joining
      */
     public record Subscription(List<String> topics, String rackId, PartitionSet owned) {}
 
-    /** Empty if the bytes are no subscription. */
+    /** Decodes a subscription, or returns empty if the bytes are invalid. */
     public static Optional<Subscription> subscription(byte[] bytes, ClusterImage image) {
         try {
             ConsumerProtocolSubscription s =
@@ -40,11 +41,11 @@ public final class ClassicBytes {
             String rack = s.rackId() == null ? "" : s.rackId();
             return Optional.of(new Subscription(List.copyOf(new TreeSet<>(s.topics())), rack, PartitionSet.of(owned)));
         } catch (RuntimeException e) {
-            return Optional.empty(); // the bytes are the client's own business
+            return Optional.empty(); // the bytes are opaque, so they need not be valid
         }
     }
 
-    /** Empty for bytes that are no assignment, and for no bytes. */
+    /** Decodes an assignment, or returns the empty set if the bytes are empty or invalid. */
     public static PartitionSet assignment(byte[] bytes, ClusterImage image) {
         Map<Uuid, PartitionRanges> assigned = new HashMap<>();
         if (bytes.length == 0) {
@@ -55,12 +56,12 @@ public final class ClassicBytes {
                     .assignedPartitions()
                     .forEach(topic -> add(assigned, topic.topic(), topic.partitions(), image));
         } catch (RuntimeException e) {
-            return PartitionSet.EMPTY; // the bytes are the client's own business
+            return PartitionSet.EMPTY; // the bytes are opaque, so they need not be valid
         }
         return PartitionSet.of(assigned);
     }
 
-    /** The assignment in the version that the member's subscription has. */
+    /** Encodes an assignment in the same version as the member's subscription. */
     public static byte[] assignment(PartitionSet assigned, byte[] subscription, ClusterImage image) {
         ConsumerProtocolAssignment assignment = new ConsumerProtocolAssignment();
         List<ConsumerProtocolAssignment.TopicPartition> topics = new ArrayList<>();

@@ -4,23 +4,22 @@ import java.util.Arrays;
 import java.util.function.IntConsumer;
 
 /**
- * A set of partition numbers of one topic, as sorted ranges that neither touch nor overlap: {@code 0-99, 150} costs 16
- * bytes whatever the number of partitions. Set operations cost the number of ranges, never that of partitions.
- * Immutable.
+ * A set of partition numbers of one topic, stored as sorted ranges that neither touch nor overlap: {@code 0-99, 150}
+ * uses 16 bytes. The cost of set operations depends on the number of ranges, not partitions. Immutable.
  */
-@SuppressWarnings("ReferenceEquality") // the same object is a short cut
+@SuppressWarnings("ReferenceEquality") // identity is a fast path
 public final class PartitionRanges {
 
     public static final PartitionRanges EMPTY = new PartitionRanges(new int[0]);
 
-    /** first, end, first, end, ...: the first of a range and the number after its last. */
+    /** Pairs of an inclusive start and an exclusive end. */
     private final int[] bounds;
 
     private PartitionRanges(int[] bounds) {
         this.bounds = bounds;
     }
 
-    /** Partitions from {@code first} to {@code end}, without {@code end}. */
+    /** Returns the partitions from {@code first} (inclusive) to {@code end} (exclusive). */
     public static PartitionRanges of(int first, int end) {
         if (first < 0 || end < first) {
             throw new IllegalArgumentException("first=" + first + " end=" + end);
@@ -29,9 +28,9 @@ public final class PartitionRanges {
     }
 
     /**
-     * Numbers in any order; a number may come more than once.
+     * Returns the set of the given partitions, which may be unordered and contain duplicates.
      *
-     * @throws IllegalArgumentException if one is negative or has no successor
+     * @throws IllegalArgumentException if a partition is negative or {@link Integer#MAX_VALUE}
      */
     public static PartitionRanges ofPartitions(int... partitions) {
         int[] sorted = partitions.clone();
@@ -47,7 +46,7 @@ public final class PartitionRanges {
         return bounds.length == 0;
     }
 
-    /** Partitions in the set. */
+    /** Returns the number of partitions. */
     public int size() {
         int size = 0;
         for (int i = 0; i < bounds.length; i += 2) {
@@ -60,19 +59,19 @@ public final class PartitionRanges {
         return bounds.length / 2;
     }
 
-    /** The first partition of range {@code index}, counted from 0. */
+    /** Returns the first partition of the range at {@code index}. */
     public int first(int index) {
         return bounds[2 * index];
     }
 
-    /** The number after the last partition of range {@code index}. */
+    /** Returns the exclusive end of the range at {@code index}. */
     public int end(int index) {
         return bounds[2 * index + 1];
     }
 
     public boolean contains(int partition) {
         int at = Arrays.binarySearch(bounds, partition);
-        // A range's first is in the set and its end is not; between bounds the insertion point tells on which side.
+        // Even indexes hold inclusive starts and odd ones exclusive ends, so an odd insertion point is inside a range.
         return at >= 0 ? (at & 1) == 0 : ((-at - 1) & 1) == 1;
     }
 
@@ -93,7 +92,6 @@ public final class PartitionRanges {
         return false;
     }
 
-    /** What is in both. */
     public PartitionRanges intersect(PartitionRanges other) {
         if (other == this) {
             return this;
@@ -114,7 +112,6 @@ public final class PartitionRanges {
         return builder.buildOr(this);
     }
 
-    /** What is here and not in {@code other}. */
     public PartitionRanges minus(PartitionRanges other) {
         if (other.isEmpty()) {
             return this;
@@ -141,7 +138,7 @@ public final class PartitionRanges {
         return builder.buildOr(this);
     }
 
-    /** What is in either. */
+    /** Returns the union of both sets. */
     public PartitionRanges plus(PartitionRanges other) {
         if (isEmpty() || other == this) {
             return other;
@@ -164,7 +161,7 @@ public final class PartitionRanges {
         return builder.buildOr(this);
     }
 
-    /** The lowest {@code count} partitions, or all if there are fewer. */
+    /** Returns the lowest {@code count} partitions, or all if there are fewer. */
     public PartitionRanges lowest(int count) {
         int rest = count;
         Builder builder = new Builder();
@@ -176,7 +173,7 @@ public final class PartitionRanges {
         return builder.buildOr(this);
     }
 
-    /** Calls back for every partition, ascending. */
+    /** Visits the partitions in ascending order. */
     public void forEach(IntConsumer action) {
         for (int i = 0; i < bounds.length; i += 2) {
             for (int p = bounds[i]; p < bounds[i + 1]; p++) {
@@ -195,7 +192,7 @@ public final class PartitionRanges {
         return Arrays.hashCode(bounds);
     }
 
-    /** As in {@code 0-99,150}. */
+    /** Returns the ranges in the form {@code 0-99,150}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
@@ -208,7 +205,7 @@ public final class PartitionRanges {
         return text.toString();
     }
 
-    /** Puts ranges together that come in ascending order of their first; they may touch and overlap. */
+    /** Builds a set from ranges in ascending order of their start. They may touch or overlap. */
     public static final class Builder {
         private int[] bounds = new int[4];
         private int size;
@@ -238,7 +235,7 @@ public final class PartitionRanges {
             return size == 0 ? EMPTY : new PartitionRanges(Arrays.copyOf(bounds, size));
         }
 
-        /** The set {@code same} if that is what was built, so that an unchanged set stays one object. */
+        /** Returns {@code same} if it equals the result, so that an unchanged set keeps its identity. */
         private PartitionRanges buildOr(PartitionRanges same) {
             return size == same.bounds.length && Arrays.equals(bounds, 0, size, same.bounds, 0, size) ? same : build();
         }

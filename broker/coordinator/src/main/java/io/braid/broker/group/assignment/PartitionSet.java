@@ -10,10 +10,11 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Partitions of several topics: what a member owns or is to own. Sorted by topic id, ranges within a topic, so that
- * set operations cost topics and ranges. Holds no topic without partitions. Immutable.
+ * A set of partitions of several topics, such as a member's current or target assignment. Stored as ranges per topic,
+ * sorted by topic id, so the cost of set operations depends on the number of topics and ranges. Contains no empty
+ * topics. Immutable.
  */
-@SuppressWarnings("ReferenceEquality") // the same object is a short cut
+@SuppressWarnings("ReferenceEquality") // identity is a fast path
 public final class PartitionSet {
 
     public static final PartitionSet EMPTY = new PartitionSet(new Uuid[0], new PartitionRanges[0]);
@@ -30,7 +31,7 @@ public final class PartitionSet {
         return ranges.isEmpty() ? EMPTY : new PartitionSet(new Uuid[] {topic}, new PartitionRanges[] {ranges});
     }
 
-    /** Topics without partitions are left out. */
+    /** Creates a set, omitting topics without partitions. */
     public static PartitionSet of(Map<Uuid, PartitionRanges> byTopic) {
         Builder builder = new Builder(byTopic.size());
         new TreeMap<>(byTopic).forEach(builder::add);
@@ -45,7 +46,7 @@ public final class PartitionSet {
         return topics.length;
     }
 
-    /** Partitions over all topics. */
+    /** Returns the total number of partitions. */
     public int size() {
         int size = 0;
         for (PartitionRanges r : ranges) {
@@ -54,7 +55,7 @@ public final class PartitionSet {
         return size;
     }
 
-    /** Ranges over all topics: what the set costs. */
+    /** Returns the total number of ranges, which determines the cost of the set. */
     public int rangeCount() {
         int count = 0;
         for (PartitionRanges r : ranges) {
@@ -63,7 +64,7 @@ public final class PartitionSet {
         return count;
     }
 
-    /** The partitions of a topic; empty if it has none here. */
+    /** Returns the partitions of a topic, which may be empty. */
     public PartitionRanges get(Uuid topic) {
         int at = Arrays.binarySearch(topics, topic);
         return at < 0 ? PartitionRanges.EMPTY : ranges[at];
@@ -89,17 +90,15 @@ public final class PartitionSet {
         return false;
     }
 
-    /** What is in both. */
     public PartitionSet intersect(PartitionSet other) {
         return other == this ? this : merge(other, false, false, PartitionRanges::intersect);
     }
 
-    /** What is here and not in {@code other}. */
     public PartitionSet minus(PartitionSet other) {
         return other.isEmpty() ? this : merge(other, true, false, PartitionRanges::minus);
     }
 
-    /** What is in either. */
+    /** Returns the union of both sets. */
     public PartitionSet plus(PartitionSet other) {
         if (isEmpty() || other == this) {
             return other;
@@ -107,7 +106,7 @@ public final class PartitionSet {
         return other.isEmpty() ? this : merge(other, true, true, PartitionRanges::plus);
     }
 
-    /** Only the topics that pass. */
+    /** Returns the subset whose topics match the predicate. */
     public PartitionSet ofTopics(Predicate<Uuid> wanted) {
         Builder builder = new Builder(topics.length);
         for (int i = 0; i < topics.length; i++) {
@@ -118,7 +117,7 @@ public final class PartitionSet {
         return builder.size == topics.length ? this : builder.build();
     }
 
-    /** The first {@code count} partitions by topic and number, or all if there are fewer. */
+    /** Returns the first {@code count} partitions by topic id and number, or all if there are fewer. */
     public PartitionSet lowest(int count) {
         int rest = count;
         Builder builder = new Builder(topics.length);
@@ -130,14 +129,14 @@ public final class PartitionSet {
         return builder.build();
     }
 
-    /** Calls back for every topic, ascending by id. */
+    /** Visits the topics in ascending order of their ids. */
     public void forEach(BiConsumer<Uuid, PartitionRanges> action) {
         for (int i = 0; i < topics.length; i++) {
             action.accept(topics[i], ranges[i]);
         }
     }
 
-    /** The ids, ascending. */
+    /** Returns the topic ids in ascending order. */
     public Collection<Uuid> topics() {
         return Arrays.asList(topics.clone());
     }
@@ -196,7 +195,7 @@ public final class PartitionSet {
         return text.append('}').toString();
     }
 
-    /** Puts a set together from topics in ascending order of their ids. */
+    /** Builds a set from topics in ascending order of their ids. */
     public static final class Builder {
         private Uuid[] topics;
         private PartitionRanges[] ranges;
@@ -208,9 +207,9 @@ public final class PartitionSet {
         }
 
         /**
-         * Adds a topic; one without partitions is left out.
+         * Adds a topic, unless it has no partitions.
          *
-         * @throws IllegalArgumentException if the topic is not greater than the one before
+         * @throws IllegalArgumentException if the id is not greater than the previous one
          */
         public Builder add(Uuid topic, PartitionRanges partitions) {
             if (partitions.isEmpty()) {

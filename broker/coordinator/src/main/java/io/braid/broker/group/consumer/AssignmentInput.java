@@ -8,10 +8,10 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What an assignor goes by. Immutable, so that assigning may run on any thread.
+ * The input of an assignor. Immutable, so that the assignor can run on any thread.
  *
- * @param members ascending by member id
- * @param partitionCounts of every topic that exists and that a member is subscribed to
+ * @param members ordered by member id
+ * @param partitionCounts the partition count of every existing topic with a subscriber
  */
 public record AssignmentInput(List<Candidate> members, Map<Uuid, Integer> partitionCounts) {
 
@@ -23,12 +23,12 @@ public record AssignmentInput(List<Candidate> members, Map<Uuid, Integer> partit
     }
 
     /**
-     * A member that is to get partitions.
+     * A member to which partitions can be assigned.
      *
      * @param instanceId "" for a dynamic member
-     * @param topics subscribed to; those that do not exist are ignored. Members with equal subscriptions had better
-     *     share one set
-     * @param current what the member is to own until now; an assignor leaves it there where it can
+     * @param topics the subscribed topics; missing ones are ignored. Members with equal subscriptions should share
+     *     one set
+     * @param current the current target assignment, which an assignor preserves where possible
      */
     public record Candidate(String memberId, String instanceId, Set<Uuid> topics, PartitionSet current) {}
 }

@@ -15,11 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/**
- * The making of the targets of one epoch of a group, from a view of the group that does not change. Runs on any thread.
- */
+/** Computes the target assignment for one group epoch from an immutable view of the group. Runs on any thread. */
 final class AssignmentRun implements Computation<GroupRequest> {
-    private final ServerAssignedGroup group; // only handed back, never read on another thread
+    private final ServerAssignedGroup group; // only for the identity check; never read on another thread
     private final String groupId;
     private final int epoch;
     private final String assignor;
@@ -71,7 +69,7 @@ final class AssignmentRun implements Computation<GroupRequest> {
         return input;
     }
 
-    /** In members, their topics, and ranges. */
+    /** Estimates the cost as the number of members, subscribed topics and ranges. */
     long cost() {
         long cost = input.partitionCounts().size();
         for (Candidate candidate : input.members()) {
@@ -97,7 +95,7 @@ final class AssignmentRun implements Computation<GroupRequest> {
         }
 
         @Override
-        @SuppressWarnings("ReferenceEquality") // the very group that asked, not one that was loaded or made since
+        @SuppressWarnings("ReferenceEquality") // the same instance, not a group that was reloaded or recreated since
         public void decide(Turn turn) {
             if (turn.group(run.groupId).orElse(null) == run.group) {
                 new GroupTurn(run.group, turn).onAssigned(run, targets);

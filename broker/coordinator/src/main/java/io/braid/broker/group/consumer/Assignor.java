@@ -5,19 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Spreads the partitions of the subscribed topics over the members, each to exactly one that is subscribed to its topic
- * (KIP-848, "server side mode"). Pure, and the same for the same input; costs members, ranges and topics, not
- * partitions. Racks are not looked at.
+ * A server-side assignor (KIP-848). Assigns each partition of the subscribed topics to exactly one subscriber. Pure and
+ * deterministic; the cost depends on the number of members, ranges and topics, not partitions. Not rack-aware.
  */
 public interface Assignor {
 
-    /** The name clients ask for with {@code group.remote.assignor}. */
+    /** Returns the name that clients use in {@code group.remote.assignor}. */
     String name();
 
-    /** Partitions by member id, every member named. */
+    /** Returns the partitions by member id, with an entry for every member. */
     Map<String, PartitionSet> assign(AssignmentInput input);
 
-    /** The assignor of a name; empty if there is none. */
+    /** Returns the assignor with the given name, if there is one. */
     static Optional<Assignor> named(String name) {
         return switch (name) {
             case UniformAssignor.NAME -> Optional.of(new UniformAssignor());

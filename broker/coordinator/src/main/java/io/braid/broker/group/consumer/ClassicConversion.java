@@ -19,22 +19,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Groups that change their protocol while members live (KIP-848, "online migration"). Upwards when the first member of
- * the consumer protocol joins: the generation becomes the epoch, and members go on with what they have. Downwards when the
- * last one leaves: the others join again.
+ * Converts a live group between the two protocols (KIP-848, "online migration"). A group upgrades when the first
+ * consumer protocol member joins: the generation becomes the epoch, and members keep their partitions. It downgrades
+ * when the last such member leaves, and the remaining members rejoin.
  */
 final class ClassicConversion {
     private static final String CONSUMER = "consumer";
 
     private ClassicConversion() {}
 
-    /** Why a classic group with members is not converted; "" if nothing is in the way. */
+    /** Returns why a non-empty classic group cannot be upgraded, or "" if it can. */
     static String whyNotUpgraded(ClassicGroup group, ConsumerGroupConfig config) {
         if (!config.migration().upgrades()) {
-            return "Group " + group.groupId() + " is a classic group, and group.consumer.migration.policy keeps it so.";
+            return "Group " + group.groupId() + " is a classic group, and group.consumer.migration.policy does not allow an upgrade.";
         }
         if (!group.protocolType().equals(CONSUMER)) {
-            return "Group " + group.groupId() + " is not a group of consumers.";
+            return "Group " + group.groupId() + " cannot be upgraded because its protocol type is not consumer.";
         }
         if (group.members().size() >= config.maxSize()) {
             return "Group " + group.groupId() + " has more members than group.consumer.max.size allows.";
@@ -42,14 +42,13 @@ final class ClassicConversion {
         for (ClassicMember member : group.members()) {
             if (ClassicBytes.subscription(stated(group, member), ClusterImage.EMPTY)
                     .isEmpty()) {
-                return "Member " + member.memberId() + " of group " + group.groupId()
-                        + " has a subscription that is not that of a consumer.";
+                return "Member " + member.memberId() + " of group " + group.groupId() + " has metadata that is not a valid consumer subscription.";
             }
         }
         return "";
     }
 
-    /** Makes a consumer group of a classic one; {@link #whyNotUpgraded} said "". */
+    /** Upgrades a classic group to a consumer group. {@link #whyNotUpgraded} must have returned "". */
     static void upgrade(Turn turn, ClassicGroup classic) {
         String groupId = classic.groupId();
         int epoch = Math.max(ServerAssignedGroup.FIRST_EPOCH, classic.generation());
@@ -77,8 +76,9 @@ final class ClassicConversion {
     }
 
     /**
-     * A member with what its generation gave it, and what it had when it joined that and does not have to keep: it may not
-     * have heard of its loss yet. What a client's assignor gave twice stays with the first.
+     * Converts a member. It keeps the assignment of its generation. Partitions that it owned when it joined but that
+     * are no longer assigned become pending revocation, because it may not know of the loss yet. If the client's
+     * assignor assigned a partition twice, the first member keeps it.
      */
     private static Member member(
             Turn turn, ClassicGroup classic, ClassicMember old, int epoch, PartitionSet given, PartitionSet taken) {
@@ -101,7 +101,7 @@ final class ClassicConversion {
         return new Member(old.memberId(), said, epoch, epoch, state, assigned, losing);
     }
 
-    /** Makes a classic group of a consumer group that has members of the classic protocol only. */
+    /** Downgrades a consumer group that has only classic members to a classic group. */
     static void downgrade(GroupTurn on) {
         ServerAssignedGroup group = on.group();
         Turn turn = on.turn();
@@ -129,7 +129,8 @@ final class ClassicConversion {
         }
         String leader = members.get(0).memberId();
         group.remove(turn);
-        // Members in the highest epoch are told by their next heartbeat to join again, the others by its error.
+        // The next heartbeat makes every member rejoin: members at the highest epoch see the rebalance, the others a
+        // stale generation.
         turn.write(
                 new ClassicGroupChanged(group.groupId(), generation, CONSUMER, protocol, leader, turn.nowMs(), rows));
         if (turn.group(group.groupId()).orElseThrow() instanceof ClassicGroup classic) {
@@ -137,13 +138,13 @@ final class ClassicConversion {
         }
     }
 
-    /** The bytes a member stated with the protocol of its generation, or with its first. */
+    /** Returns the member's metadata for the generation's protocol, or else for its first protocol. */
     private static byte[] stated(ClassicGroup group, ClassicMember member) {
         return member.metadata(group.protocol())
                 .orElseGet(() -> member.protocols().get(0).metadata());
     }
 
-    /** The protocols with the chosen one in front: its name is what the member has heard. */
+    /** Moves the selected protocol to the front, because that is the name that the member received. */
     private static List<Protocol> first(List<Protocol> protocols, String chosen) {
         List<Protocol> ordered = new ArrayList<>();
         protocols.stream().filter(p -> p.name().equals(chosen)).forEach(ordered::add);

@@ -24,21 +24,23 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Members of the classic protocol in a group of the consumer protocol (KIP-848, "online migration"). To them every member
- * epoch is a generation of its own: a heartbeat says REBALANCE_IN_PROGRESS when there is a step to take, JoinGroup takes
- * it, SyncGroup tells what the member has. Nobody leads, nobody waits for the others, every answer comes at once.
+ * Serves classic protocol members in a consumer group (KIP-848, "online migration"). Each member sees its member epoch
+ * as the generation. Heartbeat returns REBALANCE_IN_PROGRESS when the member must reconcile, JoinGroup performs the
+ * step, and SyncGroup returns the assignment. There is no leader, and no request waits for other members.
  */
 final class ClassicMembers {
     private static final String CONSUMER = "consumer";
 
-    /** From here on a new member is given its id before it joins (KIP-394). */
+    /** The first version in which a new member must obtain its id before it joins (KIP-394). */
     private static final short MEMBER_ID_FIRST = 4;
 
     private ClassicMembers() {}
 
     // ---- join
 
-    /** Topics that the member may not know of do not exist for it: it would be told their partitions. */
+    /**
+     * Ignores subscribed topics that the member may not describe, because the assignment would reveal their partitions.
+     */
     static JoinGroupResponseData join(GroupTurn on, JoinGroupRequestData request, RequestInfo from) {
         ServerAssignedGroup group = on.group();
         List<Protocol> protocols = new ArrayList<>();
@@ -93,7 +95,7 @@ final class ClassicMembers {
             on.write(new Subscribed(group.groupId(), memberId, said));
             ClassicConversion.downgrade(on);
             return joinFailed(
-                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // and it tries again, in a classic group
+                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
         }
         Member now = update(on, present, memberId, said, stated.get().owned());
         return new JoinGroupResponseData()
@@ -122,12 +124,12 @@ final class ClassicMembers {
         Member now = on.reconcile(group.member(memberId), owned, otherTopics);
         long nowMs = on.turn().nowMs();
         heard(group, now, nowMs);
-        group.clocks().endRebalance(memberId); // it joined; now it has as long to sync
+        group.clocks().endRebalance(memberId); // the join timeout ends and the sync timeout starts
         group.clocks().startRebalance(memberId, nowMs + said.rebalanceTimeoutMs());
         return now;
     }
 
-    /** A static member came back, as a new process. It owns nothing, and gets what its former self had. */
+    /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment. */
     private static Member replace(GroupTurn on, Member before, String memberId) {
         ServerAssignedGroup group = on.group();
         PartitionSet target = group.target(before.memberId());
@@ -139,7 +141,7 @@ final class ClassicMembers {
         return group.member(memberId);
     }
 
-    /** Whether the member is the only one left of the consumer protocol, which ends with it. */
+    /** Returns whether this is the last consumer protocol member and the group may downgrade. */
     private static boolean isLastConsumer(ServerAssignedGroup group, Member present) {
         return present != null
                 && !present.isClassic()
@@ -147,7 +149,7 @@ final class ClassicMembers {
                 && group.subscriptions().classicMembers() == group.memberCount() - 1;
     }
 
-    /** Whether there is an assignor that all members of the classic protocol have, so that the group can go back to it. */
+    /** Returns whether all classic members share an assignor, which a downgrade requires. */
     private static boolean shareProtocol(ServerAssignedGroup group, String memberId, List<Protocol> protocols) {
         Set<String> shared = protocols.stream().map(Protocol::name).collect(Collectors.toSet());
         for (Member member : group.members()) {
@@ -193,7 +195,7 @@ final class ClassicMembers {
         }
         heard(group, member, on.turn().nowMs());
         if (member.state() == MemberState.UNREVOKED_PARTITIONS) {
-            // It hears what it may keep, gives up the rest, and joins again by itself.
+            // The member receives the partitions that it may keep, revokes the rest, and rejoins unprompted.
             restart(on, member);
         } else {
             group.clocks().endRebalance(member.memberId());
@@ -254,7 +256,7 @@ final class ClassicMembers {
         return Errors.NONE;
     }
 
-    // ---- parts
+    // ---- helpers
 
     private static Errors check(ServerAssignedGroup group, String memberId, String instanceId, int generation) {
         Errors error = group.checkMember(memberId, instanceId);

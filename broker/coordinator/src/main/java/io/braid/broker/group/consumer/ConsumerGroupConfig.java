@@ -10,16 +10,16 @@ import java.util.Locale;
 import java.util.function.ToIntFunction;
 
 /**
- * Settings of groups of the consumer protocol. A group may override session timeout and the intervals.
+ * Settings of consumer groups. A group may override the session timeout and the intervals.
  *
  * @param sessionTimeoutMs group.consumer.session.timeout.ms
  * @param heartbeatIntervalMs group.consumer.heartbeat.interval.ms
- * @param assignmentIntervalMs group.consumer.assignment.interval.ms, as an image says it: it may be altered at run time
- * @param maxSize group.consumer.max.size, members of a group
+ * @param assignmentIntervalMs group.consumer.assignment.interval.ms, read from the image because it is dynamic
+ * @param maxSize group.consumer.max.size, the maximum number of members
  * @param assignors group.consumer.assignors; the first is the default
  * @param migration group.consumer.migration.policy
- * @param inlineCost an assignment that costs no more, in members, topics and ranges, is made where it is asked for; a
- *     dearer one on another thread
+ * @param inlineCost the highest cost, in members, topics and ranges, of an assignment that is computed on the
+ *     core's thread rather than in the background
  */
 public record ConsumerGroupConfig(
         int sessionTimeoutMs,
@@ -47,7 +47,7 @@ public record ConsumerGroupConfig(
         }
     }
 
-    /** Whether groups change their protocol when members of the other come in, or the last of one leaves. */
+    /** The directions in which a non-empty group may change its protocol. */
     public enum MigrationPolicy {
         BIDIRECTIONAL(true, true),
         UPGRADE(true, false),
@@ -62,12 +62,12 @@ public record ConsumerGroupConfig(
             this.downgrades = downgrades;
         }
 
-        /** Classic groups become consumer groups when a member of the consumer protocol joins. */
+        /** Returns whether a classic group becomes a consumer group when a consumer protocol member joins. */
         public boolean upgrades() {
             return upgrades;
         }
 
-        /** Consumer groups become classic groups when the last member of the consumer protocol leaves. */
+        /** Returns whether a consumer group becomes a classic group when its last consumer protocol member leaves. */
         public boolean downgrades() {
             return downgrades;
         }

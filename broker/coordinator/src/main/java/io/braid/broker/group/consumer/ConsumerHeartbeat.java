@@ -21,11 +21,11 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assign
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * ConsumerGroupHeartbeat to a group: joins, leaves, says what the member has and hears what it is to have (KIP-848). One
- * that says nothing new and hears nothing new touches neither assignments nor the log. Used for one request.
+ * Processes one ConsumerGroupHeartbeat (KIP-848), with which a member joins, leaves, reports its partitions and
+ * receives its assignment. A heartbeat without changes in either direction touches neither the assignments nor the log.
  */
 final class ConsumerHeartbeat {
-    /** How soon a member is to ask again that waits for others or for an assignor. */
+    /** The heartbeat interval of a member that waits for other members or for the assignor. */
     private static final int WAITING_INTERVAL_MS = 500;
 
     private final GroupTurn on;
@@ -43,7 +43,7 @@ final class ConsumerHeartbeat {
         this.memberId = memberId;
     }
 
-    /** Decides a request that passed {@link HeartbeatCheck}. */
+    /** Processes a request that passed {@link HeartbeatCheck}. */
     static ConsumerGroupHeartbeatResponseData decide(
             GroupTurn on, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
         String memberId = request.memberId().isEmpty() ? on.turn().newUuid().toString() : request.memberId();
@@ -70,7 +70,7 @@ final class ConsumerHeartbeat {
                 request.groupId(), request.memberId(), merge(request, from, MemberSubscription.NONE));
     }
 
-    // ---- the three kinds
+    // ---- join, regular heartbeat and leave
 
     private ConsumerGroupHeartbeatResponseData join() {
         String instanceId = request.instanceId() == null ? "" : request.instanceId();
@@ -165,9 +165,12 @@ final class ConsumerHeartbeat {
         return new ConsumerGroupHeartbeatResponseData().setMemberId(memberId).setMemberEpoch(request.memberEpoch());
     }
 
-    // ---- parts
+    // ---- helpers
 
-    /** A member speaks in its epoch, or in the one before if it missed an answer and has nothing it should not have. */
+    /**
+     * Accepts the current epoch, or the previous one if the member missed a response and owns no partitions that it
+     * should not.
+     */
     private boolean isOfEpoch(Member member, PartitionSet owned) {
         int epoch = request.memberEpoch();
         if (member.isClassic() || member.epoch() == Member.LEFT_TO_RETURN) {
@@ -176,7 +179,7 @@ final class ConsumerHeartbeat {
         return epoch == member.epoch() || (epoch == member.previousEpoch() && owned != null && member.holds(owned));
     }
 
-    /** The static member takes the place of its former self, with all that had (KIP-345). */
+    /** Replaces a static member with its new incarnation, which inherits the assignment (KIP-345). */
     private Member replace(Member away) {
         PartitionSet target = group.target(away.memberId());
         on.forget(away);
@@ -197,7 +200,10 @@ final class ConsumerHeartbeat {
                 member.memberId(), member.subscription(), 0, 0, MemberState.STABLE, assigned, PartitionSet.EMPTY);
     }
 
-    /** Notes what the member said, gives the group what follows from it, and takes the member a step on. */
+    /**
+     * Stores the member's subscription, updates the group epoch and target assignment, and reconciles the member by one
+     * step.
+     */
     private Member update(Member before, boolean isNew, MemberSubscription said, PartitionSet owned) {
         String assignor = group.assignor();
         boolean otherTopics = !said.sameTopics(before.subscription());
@@ -257,7 +263,7 @@ final class ConsumerHeartbeat {
         return waits ? Math.min(interval, WAITING_INTERVAL_MS) : interval;
     }
 
-    /** What the member says it is, as far as it says it; the same object if that is nothing new. */
+    /** Merges the fields that the request sets into the known subscription. Returns the same object if it sets none. */
     private static MemberSubscription merge(
             ConsumerGroupHeartbeatRequestData request, RequestInfo from, MemberSubscription known) {
         boolean nothing = request.instanceId() == null
@@ -290,7 +296,7 @@ final class ConsumerHeartbeat {
         return said == null ? known : said;
     }
 
-    /** What the member says it has; null if it says nothing of it. */
+    /** Returns the partitions that the member reports as owned, or null if the request omits them. */
     private PartitionSet owned() {
         if (request.topicPartitions() == null) {
             return null;

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What happens to a group of the consumer protocol. The key of a record is its type, the group, and for some a member or
- * a regular expression; docs/internals/on-disk-format.md has the layout. Immutable.
+ * A change to a consumer group. The key holds the record type, the group id and, for some types, a member id or a
+ * regular expression; docs/internals/on-disk-format.md describes the layout. Immutable.
  */
-@SuppressWarnings("EnumOrdinal") // the order of the states is in the format
+@SuppressWarnings("EnumOrdinal") // the ordinals of the states are part of the format
 public sealed interface ConsumerRecord extends ConsumerGroupRecord {
 
     byte EPOCH = FIRST_TYPE;
@@ -25,7 +25,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
     byte TARGETS_COMPLETE = FIRST_TYPE + 4;
     byte REGEX = FIRST_TYPE + 5;
 
-    /** What follows the group id in the key: a member id, a regular expression, or "". */
+    /** Returns the part of the key after the group id: a member id, a regular expression, or "". */
     String subject();
 
     @Override
@@ -40,7 +40,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         }
     }
 
-    /** Reads what {@link #writeKey} and {@link #writeValue} wrote; {@code value} is null for a record that removes. */
+    /** Reads a record written by {@link #writeKey} and {@link #writeValue}. {@code value} is null for a tombstone. */
     static ConsumerRecord read(byte type, String groupId, ByteReader key, ByteReader value) {
         if (type < EPOCH || type > REGEX) {
             throw new UnknownFormatException("group record", type, 0);
@@ -73,7 +73,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
     private static MemberState readState(ByteReader in) {
         int state = in.readByte();
         if (state < 0 || state >= MemberState.values().length) {
-            throw new MalformedException("member state " + state);
+            throw new MalformedException("unknown member state " + state);
         }
         return MemberState.values()[state];
     }
@@ -96,10 +96,10 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
     }
 
     /**
-     * The group has a new epoch: its members, what they subscribe to, or those topics changed.
+     * The group epoch was bumped because the members, their subscriptions or the subscribed topics changed.
      *
-     * @param metadataHash stands for the ids and partition counts of the topics subscribed to
-     * @param changedMs ms since 1970: an empty group has been empty since
+     * @param metadataHash a hash of the ids and partition counts of the subscribed topics
+     * @param changedMs the time of the change in epoch milliseconds; for an empty group, when it became empty
      */
     record EpochChanged(String groupId, int epoch, long metadataHash, long changedMs) implements ConsumerRecord {
         @Override
@@ -121,7 +121,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         }
     }
 
-    /** A member joined, or said something new about itself. */
+    /** A member joined or changed its subscription. */
     record Subscribed(String groupId, String subject, MemberSubscription subscription) implements ConsumerRecord {
         @Override
         public byte type() {
@@ -150,7 +150,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         }
     }
 
-    /** A member has other partitions, or is in another epoch. */
+    /** A member's current assignment or epoch changed. */
     record Reconciled(
             String groupId,
             String subject,
@@ -188,7 +188,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         }
     }
 
-    /** The member is to have these partitions. */
+    /** A member's target assignment. */
     record Targeted(String groupId, String subject, PartitionSet target) implements ConsumerRecord {
         @Override
         public byte type() {
@@ -202,7 +202,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         }
     }
 
-    /** The targets are those of this epoch. */
+    /** Completes the target assignment for a group epoch. */
     record TargetsComplete(String groupId, int epoch) implements ConsumerRecord {
         @Override
         public byte type() {
@@ -222,10 +222,10 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
     }
 
     /**
-     * A regular expression stands for these topics.
+     * The topics that a regular expression matches.
      *
-     * @param subject the expression
-     * @param topics names, ascending
+     * @param subject the regular expression
+     * @param topics the sorted topic names
      */
     record RegexResolved(String groupId, String subject, List<String> topics) implements ConsumerRecord {
         public RegexResolved {
@@ -244,7 +244,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         }
     }
 
-    /** What the key names is gone. */
+    /** A tombstone. */
     record Removed(byte type, String groupId, String subject) implements ConsumerRecord {
         @Override
         public boolean removes() {

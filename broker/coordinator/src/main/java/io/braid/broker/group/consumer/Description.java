@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignm
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 
-/** A group as ConsumerGroupDescribe shows it. */
+/** Builds a group's entry in a ConsumerGroupDescribe response. */
 final class Description {
     private static final byte CLASSIC_MEMBER = 0;
     private static final byte CONSUMER_MEMBER = 1;
@@ -43,7 +43,7 @@ final class Description {
         return described;
     }
 
-    /** Topics that are gone have no name and are left out. */
+    /** Omits deleted topics, because their names are unknown. */
     private static Assignment assignment(PartitionSet set, ClusterImage image) {
         List<TopicPartitions> topics = new ArrayList<>();
         set.forEach((id, ranges) -> image.topic(id)

@@ -50,7 +50,7 @@ final class GroupFootprint {
                 + assignmentBytes(targetBytes);
     }
 
-    // ---- changes; null stands for an entry that does not exist
+    // ---- changes; null represents an absent entry
 
     @SuppressWarnings("ReferenceEquality") // skips the scan of a subscription that did not change
     void onMember(Member before, Member now) {
@@ -88,7 +88,7 @@ final class GroupFootprint {
         return ofPattern(regex, now) - ofPattern(regex, before) + (count(now) - count(before)) * ASSIGNED_TOPIC_BYTES;
     }
 
-    // ---- parts
+    // ---- helpers
 
     static long of(PartitionSet set) {
         return set == null ? 0 : (long) set.topicCount() * SET_TOPIC_BYTES + (long) set.rangeCount() * RANGE_BYTES;

@@ -3,7 +3,7 @@ package io.braid.broker.group.consumer;
 import io.braid.image.ClusterImage;
 import java.util.Map;
 
-/** The settings that a group may override for itself, as they are in force. Immutable. */
+/** The effective values of the settings that a group may override. Immutable. */
 record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
 
     /** Kafka's id for groups in {@code ConfigResource.Type}. */

@@ -16,7 +16,7 @@ import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Map;
 
-/** The steps that a turn takes in one group. Used in one turn, on the core's thread. */
+/** The state transitions of one consumer group. Used within one decision, on the core's thread. */
 final class GroupTurn {
     /** The wait before an assignment that did not fit in memory is computed again. */
     private static final long RETRY_ASSIGNMENT_MS = 5000;
@@ -59,8 +59,8 @@ final class GroupTurn {
     // ---- metadata
 
     /**
-     * Looks at the topics and settings of the group if the image is another than last time: costs the topics subscribed
-     * to, once a version. A change gives the group a new epoch.
+     * Rereads the group's settings and subscribed topics, once per image version. The cost is proportional to the
+     * number of topics. Bumps the group epoch if the topics changed.
      */
     void refresh() {
         ClusterImage image = turn.image();
@@ -79,7 +79,7 @@ final class GroupTurn {
         resolveRegexes();
     }
 
-    /** Has expressions looked up on another thread, if there are any that this image may change. */
+    /** Starts resolving the regular expressions on a background thread if their matches may have changed. */
     void resolveRegexes() {
         ServerAssignedGroup.Pending pending = group.pending();
         if (!pending.resolving && RegexResolution.isNeeded(group, turn.image())) {
@@ -90,9 +90,9 @@ final class GroupTurn {
     }
 
     /**
-     * Expressions were looked up.
+     * Applies the result of a regular expression resolution.
      *
-     * @param forAll whether every member that asks by one had been heard
+     * @param forAll whether the permissions of all regex subscribers were known
      */
     void onResolved(ClusterImage image, boolean forAll, Map<String, RegexResolution.Topics> topics) {
         ServerAssignedGroup.Pending pending = group.pending();
@@ -118,8 +118,8 @@ final class GroupTurn {
             bumpEpoch();
             assign();
         }
-        // A heartbeat that saw a newer image, or brought a new expression or another reader, found this look-up under
-        // way.
+        // A heartbeat may have brought a newer image, a new expression or a new principal while this resolution was
+        // running.
         if (pending.imageVersion > image.version() || RegexResolution.isNeeded(group, image)) {
             resolveRegexes();
         }
@@ -150,8 +150,9 @@ final class GroupTurn {
     }
 
     /**
-     * Makes the targets of the group's epoch, here or on another thread, unless they are made or being made. Members have some
-     * time with one assignment before the next: what changes meanwhile is one rebalance, not several that overtake each other.
+     * Computes the target assignment for the group epoch, inline or in the background, unless it exists or is being
+     * computed. Assignments are at least one assignment interval apart, so that changes in quick succession cause one
+     * rebalance instead of several overlapping ones.
      */
     void assign() {
         ServerAssignedGroup.Pending pending = group.pending();
@@ -173,10 +174,13 @@ final class GroupTurn {
         }
     }
 
-    /** Targets were made. They may be of an older epoch by now, and of members that are gone or were replaced. */
+    /**
+     * Applies a computed target assignment. It may belong to an older epoch and include members that have left or were
+     * replaced.
+     */
     void onAssigned(AssignmentRun run, Map<String, PartitionSet> targets) {
         group.pending().assigning = false;
-        if (run.epoch() > group.assignmentEpoch()) { // not so if the group was empty in between
+        if (run.epoch() > group.assignmentEpoch()) { // false if the group was empty in the meantime
             complete(run, targets);
         }
         assign();
@@ -211,17 +215,17 @@ final class GroupTurn {
     // ---- members
 
     /**
-     * Takes a member one step towards its target.
+     * Moves a member one step toward its target assignment.
      *
-     * @param owned what it says it has, or null
-     * @param subscriptionChanged look even if the member has reached its target
+     * @param owned the partitions that the member reports as owned, or null
+     * @param subscriptionChanged whether to reconcile even if the member has reached its target
      */
     Member reconcile(Member member, PartitionSet owned, boolean subscriptionChanged) {
         if (member.state() == MemberState.STABLE && member.epoch() == group.assignmentEpoch() && !subscriptionChanged) {
             return member;
         }
         ClusterImage image = turn.image();
-        // A target may be older than the subscription. A topic that is gone leaves with the next target.
+        // The target may be older than the subscription. Deleted topics are dropped by the next target assignment.
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> {
             TopicImage topic = image.topic(id).orElse(null);
             return topic == null || group.subscribes(member, topic);
@@ -233,14 +237,14 @@ final class GroupTurn {
         return next;
     }
 
-    /** Takes members out; what they had is free. The group may be another afterwards: one of the classic protocol. */
+    /** Removes members and releases their partitions. This may downgrade the group to a classic group. */
     void remove(List<Member> gone) {
         gone.forEach(this::forget);
         forgetUnusedRegexes();
         bumpEpoch();
         if (group.isEmpty()) {
             write(new TargetsComplete(group.groupId(), group.epoch()));
-            group.pending().assignedMs = 0; // whoever comes next has nobody to wait for
+            group.pending().assignedMs = 0; // the next member need not wait for the assignment interval
         } else if (group.config().migration().downgrades()
                 && group.subscriptions().classicMembers() == group.memberCount()) {
             ClassicConversion.downgrade(this);
@@ -249,7 +253,7 @@ final class GroupTurn {
         }
     }
 
-    /** Removes one member's records, and nothing else. */
+    /** Writes one member's tombstones without bumping the epoch. */
     void forget(Member member) {
         String id = member.memberId();
         write(new Removed(ConsumerRecord.ASSIGNMENT, group.groupId(), id));

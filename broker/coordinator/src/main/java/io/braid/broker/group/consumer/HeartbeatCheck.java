@@ -5,17 +5,17 @@ import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What is wrong with a ConsumerGroupHeartbeat whatever the state of its group (KIP-848, "request validation"). */
+/** Validates a ConsumerGroupHeartbeat independently of the group's state (KIP-848, "request validation"). */
 public final class HeartbeatCheck {
-    /** In version 0 the broker may be asked to make the member id (KIP-1082). */
+    /** The first version in which the client must generate the member id (KIP-1082). */
     private static final short CLIENT_MAKES_MEMBER_ID = 1;
 
-    /** Most that a member may say about itself, in characters: it is one record of the log. */
+    /** The maximum size of a subscription, in characters, because it is stored as one record. */
     public static final int MAX_SUBSCRIPTION_LENGTH = 8 << 20;
 
     private HeartbeatCheck() {}
 
-    /** A problem, or {@link Refusal#NONE}. */
+    /** A validation error, or {@link Refusal#NONE}. */
     record Refusal(Errors error, String message) {
         static final Refusal NONE = new Refusal(Errors.NONE, null);
     }

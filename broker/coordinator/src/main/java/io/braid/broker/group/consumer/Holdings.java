@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/** Which partitions some member of a group has, or may have still. Owned by the group. */
+/** The partitions that are assigned to a member or pending revocation. Owned by the group. */
 final class Holdings {
     private final Map<Uuid, PartitionRanges> held = new HashMap<>();
 
@@ -20,7 +20,10 @@ final class Holdings {
         return holdings;
     }
 
-    /** A member has {@code now} what was {@code before}; costs the ranges of the topics in which they differ. */
+    /**
+     * Applies a member change, where null represents an absent member. The cost is proportional to the ranges of the
+     * changed topics.
+     */
     void replace(Member before, Member now) {
         if (before != null) {
             remove(before.assigned(), now == null ? PartitionSet.EMPTY : now.assigned());
@@ -32,7 +35,7 @@ final class Holdings {
         }
     }
 
-    /** What of the set nobody has. */
+    /** Returns the partitions in {@code wanted} that no member owns. */
     PartitionSet free(PartitionSet wanted) {
         PartitionSet.Builder builder = new PartitionSet.Builder(wanted.topicCount());
         wanted.forEach(

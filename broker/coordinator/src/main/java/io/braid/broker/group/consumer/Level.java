@@ -2,18 +2,18 @@ package io.braid.broker.group.consumer;
 
 import java.util.Arrays;
 
-/** Pours partitions onto loads as water: the lowest are raised first, and none above what evenness asks for. */
+/** Assigns partitions to the least-loaded members first (water-filling). */
 final class Level {
 
     private Level() {}
 
     /**
-     * Pours all of an amount.
+     * Distributes an amount as evenly as possible on top of existing loads.
      *
-     * @param base loads to pour onto
-     * @param amount what is poured, all of it
-     * @param current where it lies now: the odd ones that are left at the brim stay where they are, if they can
-     * @return what each load is given
+     * @param base the existing load of each member
+     * @param amount the amount to distribute
+     * @param current the current distribution; the remainder stays with its current owners where possible
+     * @return the amount that each member receives
      */
     static int[] pour(int[] base, int amount, int[] current) {
         int n = base.length;
@@ -25,7 +25,8 @@ final class Level {
         Arrays.sort(sorted);
         long below = 0;
         int wet = 0;
-        // With the k lowest under water, the level is (amount + their sum) / k, as long as that reaches the next.
+        // Filling the k lowest loads gives the level (amount + their sum) / k. Include the next load while the level
+        // reaches it.
         while (wet < n && (wet == 0 || (amount + below) / wet >= sorted[wet])) {
             below += sorted[wet++];
         }

@@ -4,12 +4,13 @@ import io.braid.broker.group.assignment.PartitionSet;
 import java.util.Objects;
 
 /**
- * A member of a group: what it asked for and what it has. Immutable.
+ * A member of a consumer group, with its subscription and current assignment. Immutable.
  *
- * @param epoch the member epoch; 0 before its first assignment, {@link #LEFT_TO_RETURN} for a static member that is away
- * @param previousEpoch the one before: a member that did not get the answer with {@code epoch} still speaks in it
- * @param assigned what it may consume
- * @param pendingRevocation what it was told to give up and may have still; nobody else gets it
+ * @param epoch the member epoch; 0 before the first assignment, or {@link #LEFT_TO_RETURN} for a static member that
+ *     left temporarily
+ * @param previousEpoch the previous epoch, which the member still uses if it missed the response with {@code epoch}
+ * @param assigned the partitions that it may consume
+ * @param pendingRevocation the partitions that it must revoke and may still own; no other member can receive them
  */
 public record Member(
         String memberId,
@@ -20,10 +21,10 @@ public record Member(
         PartitionSet assigned,
         PartitionSet pendingRevocation) {
 
-    /** Epoch with which a static member says that it will come back (KIP-848). */
+    /** The epoch with which a static member leaves temporarily (KIP-848). */
     public static final int LEFT_TO_RETURN = -2;
 
-    /** Epoch with which a member leaves for good. */
+    /** The epoch with which a member leaves permanently. */
     public static final int LEFT = -1;
 
     public Member {
@@ -50,7 +51,7 @@ public record Member(
         return subscription.classic().isPresent();
     }
 
-    /** Whether the partitions are all ones it has or had until now. */
+    /** Returns whether all the partitions are assigned to the member or pending revocation. */
     boolean holds(PartitionSet partitions) {
         return assigned.plus(pendingRevocation).containsAll(partitions);
     }

@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Until when a member may be silent, and until when it may take to give partitions up (or, in the classic protocol, to
- * join or sync). Not in the log: after a restart all begin anew. Times are ms since 1970. Owned by the group.
+ * The session and rebalance deadlines of the members, in epoch milliseconds. The rebalance timeout limits revocation
+ * or, for classic members, joining and syncing. Deadlines are not persisted and start again after a load. Owned by the
+ * group.
  */
 final class MemberClocks {
     private static final class Clock {
@@ -16,7 +17,7 @@ final class MemberClocks {
     }
 
     private final Map<String, Clock> clocks = new HashMap<>();
-    /** Nothing is due before; perhaps nothing is due then either, as heartbeats do not move it. */
+    /** A lower bound on the next deadline; heartbeats do not advance it. */
     private long nextMs = NEVER;
 
     void heard(String memberId, long sessionEndMs) {
@@ -24,7 +25,7 @@ final class MemberClocks {
         nextMs = Math.min(nextMs, sessionEndMs);
     }
 
-    /** Starts the time for a step of a rebalance, unless it runs already. */
+    /** Starts the rebalance timeout unless it is already running. */
     void startRebalance(String memberId, long endMs) {
         Clock clock = clocks.computeIfAbsent(memberId, id -> new Clock());
         if (clock.rebalanceEndMs == NEVER) {
@@ -53,7 +54,7 @@ final class MemberClocks {
         return nextMs;
     }
 
-    /** Looks at every clock to say when the next is due. */
+    /** Recomputes the next deadline from all members. */
     void findNext() {
         nextMs = NEVER;
         for (Clock clock : clocks.values()) {

@@ -1,11 +1,11 @@
 package io.braid.broker.group.consumer;
 
-/** Where a member is on the way from what it has to what it is to have (KIP-848, "member state machine"). */
+/** The reconciliation state of a member (KIP-848, "member state machine"). */
 public enum MemberState {
-    /** It has what the target of its epoch gives it. */
+    /** The member owns the target assignment of its epoch. */
     STABLE,
-    /** It was told to give partitions up and has not said yet that it did; its epoch stays. */
+    /** The member must revoke partitions and has not acknowledged it yet. Its epoch does not advance. */
     UNREVOKED_PARTITIONS,
-    /** It is in the epoch of the target and waits for partitions that others have still. */
+    /** The member has reached the target epoch and waits for other members to release partitions. */
     UNRELEASED_PARTITIONS
 }

@@ -6,15 +6,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a member said about itself. Immutable.
+ * The metadata and subscription that a member has sent. Immutable.
  *
- * @param instanceId of a static member, "" of a dynamic one
- * @param rackId "" when not given
- * @param rebalanceTimeoutMs what it may take to give partitions up
- * @param topics names, ascending, each once
- * @param regex "" for none
- * @param assignor the assignor it asks for, "" for none
- * @param classic what a member of the classic protocol said in its JoinGroup; empty for one of the consumer protocol
+ * @param instanceId "" for a dynamic member
+ * @param rackId "" if not set
+ * @param rebalanceTimeoutMs the time that the member may take to revoke partitions
+ * @param topics the sorted topic names, without duplicates
+ * @param regex "" if not set
+ * @param assignor the requested assignor, or ""
+ * @param classic the JoinGroup data of a classic member; empty for a consumer protocol member
  */
 public record MemberSubscription(
         String instanceId,
@@ -41,15 +41,15 @@ public record MemberSubscription(
         Objects.requireNonNull(classic);
     }
 
-    /** Whether both ask for the same topics. */
+    /** Returns whether both subscribe to the same topic names and regular expression. */
     boolean sameTopics(MemberSubscription other) {
         return topics.equals(other.topics) && regex.equals(other.regex);
     }
 
     /**
-     * The side of a member that speaks the classic protocol.
+     * The additional metadata of a classic protocol member.
      *
-     * @param protocols its assignors in order of preference, each with the subscription it stated
+     * @param protocols its assignors in order of preference, each with its encoded subscription
      */
     public record Classic(int sessionTimeoutMs, List<ClassicMember.Protocol> protocols) {
         public Classic {

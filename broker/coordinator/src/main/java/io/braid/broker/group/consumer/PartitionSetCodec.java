@@ -7,7 +7,9 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import org.apache.kafka.common.Uuid;
 
-/** Partition sets in records: topics by id, of each the ranges as (distance from the end of the one before, length). */
+/**
+ * Encodes a partition set in records: each topic id, followed by its ranges as (gap after the previous range, length).
+ */
 final class PartitionSetCodec {
 
     private PartitionSetCodec() {}
@@ -43,7 +45,7 @@ final class PartitionSetCodec {
                 set.add(topic, builder.build());
             }
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new MalformedException("no set of partitions", e);
+            throw new MalformedException("invalid partition set", e);
         }
         return set.build();
     }

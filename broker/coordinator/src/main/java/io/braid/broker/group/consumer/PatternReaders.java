@@ -7,19 +7,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What the members that ask by an expression may know of. Their rights are not in the log, so after a restart a member has to be heard
- * first. Owned by the group.
+ * The topic permissions of the members that subscribe with a regular expression. Permissions are not persisted, so
+ * after a load they are unknown until the member's next heartbeat. Owned by the group.
  */
 final class PatternReaders {
     private final Map<String, Reader> readers = new HashMap<>();
-    /** How many members of a principal ask for an expression. */
+    /** The number of members per regular expression and principal. */
     private final Map<String, Map<String, Integer>> principals = new TreeMap<>();
 
     private boolean changed;
 
     private record Reader(String regex, TopicAccess access) {}
 
-    /** A member spoke; {@code regex} is "" when it asks for names only. */
+    /** Records a member's heartbeat. {@code regex} is "" if the member subscribes by name only. */
     void heard(String memberId, String regex, TopicAccess access) {
         if (regex.isEmpty()) {
             remove(memberId);
@@ -58,29 +58,29 @@ final class PatternReaders {
         changed |= before == 0 || before + by == 0;
     }
 
-    /** Whether other principals ask for the expressions than at the last {@link #take}. */
+    /** Returns whether the principals of any expression have changed since the last {@link #take}. */
     boolean changed() {
         return changed;
     }
 
-    /** How many members have been heard. */
+    /** Returns the number of members whose permissions are known. */
     int count() {
         return readers.size();
     }
 
-    /** Whether the member may be told of a topic that its expression matches. */
+    /** Returns whether the member may describe a topic that its expression matches. */
     boolean mayKnow(String memberId, String topic) {
         Reader reader = readers.get(memberId);
         return reader != null && reader.access().describes().test(topic);
     }
 
-    /** "" for one that was not heard. */
+    /** Returns the member's principal, or "" if it is not known yet. */
     String principalOf(String memberId) {
         Reader reader = readers.get(memberId);
         return reader == null ? "" : reader.access().principal();
     }
 
-    /** For each expression, what each principal that asks for it may know of. */
+    /** Returns the topic permissions by expression and principal, and resets {@link #changed}. */
     Map<String, Map<String, Predicate<String>>> take() {
         changed = false;
         Map<String, Map<String, Predicate<String>>> taken = new HashMap<>();

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Gives each subscriber of a topic one run of partitions, the same run in topics of the same subscribers and partition
- * count, so that partition n of each is read by one member and keyed topics can be joined (KIP-848). Sticky as far as
- * that allows: members stay in the order in which their runs lie, and new ones come behind.
+ * Assigns each subscriber of a topic one contiguous range of partitions. Topics with the same subscribers and partition
+ * count get the same ranges, so that one member reads partition n of each and keyed topics can be joined (KIP-848).
+ * Sticky where possible: members keep the order of their ranges, and new members go last.
  */
 final class RangeAssignor implements Assignor {
 
@@ -56,7 +56,9 @@ final class RangeAssignor implements Assignor {
         }
     }
 
-    /** Ids of the subscribers as their runs lie now; those without one behind, by id. */
+    /**
+     * Returns the subscribers ordered by the start of their current range. Members without one go last, ordered by id.
+     */
     private static List<String> order(AssignmentInput input, TopicClass topics, List<Uuid> alike) {
         Map<String, Integer> starts = new HashMap<>();
         for (int i : topics.members()) {

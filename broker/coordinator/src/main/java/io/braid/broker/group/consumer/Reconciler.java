@@ -4,22 +4,23 @@ import io.braid.broker.group.assignment.PartitionSet;
 import java.util.function.UnaryOperator;
 
 /**
- * Brings a member nearer to its target, one step at a time (KIP-848, "reconciliation"): first it gives up what is not in
- * the target, and says so; then it moves to the epoch of the target and gets what nobody else has; the rest it gets as
- * others give it up. Pure.
+ * Moves a member toward its target assignment, one step at a time (KIP-848, "reconciliation"). The member first revokes
+ * the partitions that are not in the target and acknowledges that. It then advances to the target epoch and receives
+ * the free partitions, and the rest as other members release them. Pure.
  */
 final class Reconciler {
 
     private Reconciler() {}
 
     /**
-     * Takes a member one step.
+     * Performs one reconciliation step.
      *
-     * @param targetEpoch the epoch that {@code target} was made for
-     * @param owned what the member says it has, or null if it said nothing
-     * @param free leaves of a set what no member has
-     * @param force look even if the member is stable in the epoch: its subscription changed
-     * @return the member after the step; the same object if there is none
+     * @param targetEpoch the epoch of {@code target}
+     * @param owned the partitions that the member reports as owned, or null if it reported none
+     * @param free returns the subset that no member owns
+     * @param force whether to reconcile even if the member is stable at the target epoch, because its subscription
+     *     changed
+     * @return the updated member, or the same object if nothing changed
      */
     static Member step(
             Member member,
@@ -51,8 +52,8 @@ final class Reconciler {
                     keep,
                     revoke);
         }
-        // What it just gave up counts as held until its release is recorded; it is not wanted unless the target
-        // changed in between, and then it waits one heartbeat longer.
+        // Partitions that the member has just revoked count as owned until the release is recorded. This matters only
+        // if the target has changed in the meantime to include them again, and then costs one more heartbeat.
         PartitionSet wanted = target.minus(keep);
         PartitionSet given = wanted.isEmpty() ? wanted : free.apply(wanted);
         boolean complete = given.equals(wanted);

@@ -15,12 +15,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Looks up which topics the expressions of a group stand for, to each principal that asks: nobody learns of topics that he may not
- * describe. The first time it looks at every name of the image, and again when rights have changed; else only at topics that came and went
- * since. Runs on any thread.
+ * Resolves a group's regular expressions separately for each principal, so that no member learns of topics that it may
+ * not describe. Scans all topics the first time and after ACL changes; otherwise it checks only created and deleted
+ * topics. Runs on any thread.
  */
 final class RegexResolution implements Computation<GroupRequest> {
-    private final ServerAssignedGroup group; // only handed back, never read on another thread
+    private final ServerAssignedGroup group; // only for the identity check; never read on another thread
     private final String groupId;
     private final ClusterImage image;
     private final ClusterImage before;
@@ -29,11 +29,11 @@ final class RegexResolution implements Computation<GroupRequest> {
     private final long maxTopics;
 
     /**
-     * An expression, and what is known of it.
+     * A regular expression and its previous resolution.
      *
-     * @param topics what it stood for; null where that is not known
-     * @param readers what each principal may know of
-     * @param ofReaders what it stood for to each
+     * @param topics the previous matches, or null if unknown
+     * @param readers the topic permissions of each principal
+     * @param ofReaders the previous matches of each principal
      */
     private record Expression(
             String regex,
@@ -42,10 +42,10 @@ final class RegexResolution implements Computation<GroupRequest> {
             Map<String, List<String>> ofReaders) {}
 
     /**
-     * What an expression stands for. Names, ascending.
+     * The matches of a regular expression, as sorted topic names.
      *
-     * @param all to the group: what anybody in it may know of
-     * @param ofReaders to each principal
+     * @param all the matches that at least one subscriber may describe
+     * @param ofReaders the matches of each principal
      * @param truncated whether the expression was skipped because earlier ones matched too many topics
      */
     record Topics(List<String> all, Map<String, List<String>> ofReaders, boolean truncated) {}
@@ -78,7 +78,7 @@ final class RegexResolution implements Computation<GroupRequest> {
                 || group.subscriptions().regexes().stream().anyMatch(regex -> group.regexTopics(regex) == null);
     }
 
-    /** @param maxTopics the matches of all expressions together after which further expressions are skipped */
+    /** @param maxTopics the total number of matches after which further expressions are skipped */
     static RegexResolution of(ServerAssignedGroup group, ClusterImage image, long maxTopics) {
         Map<String, Map<String, Predicate<String>>> readers = group.readers().take();
         List<Expression> expressions = new ArrayList<>();
@@ -93,7 +93,7 @@ final class RegexResolution implements Computation<GroupRequest> {
                 group, image, group.pending().resolvedOn, group.allReadersHeard(), expressions, maxTopics);
     }
 
-    /** By expression. */
+    /** Returns the matches by expression. */
     Map<String, Topics> resolve() {
         Map<String, Topics> resolved = new TreeMap<>();
         ImageChanges changes = before == null || rightsChanged() ? null : image.changesSince(before);
@@ -131,7 +131,8 @@ final class RegexResolution implements Computation<GroupRequest> {
         });
         Collection<List<String>> parts = new ArrayList<>(ofReaders.values());
         if (!complete && expression.topics() != null) {
-            // Some member was not heard since this broker has the group: what it may have been given stays.
+            // Some members have sent no heartbeat since the group was loaded, so keep the topics that they may have
+            // been assigned.
             parts.add(existing(expression));
         }
         return new Topics(union(parts), ofReaders, false);
@@ -203,7 +204,7 @@ final class RegexResolution implements Computation<GroupRequest> {
         }
 
         @Override
-        @SuppressWarnings("ReferenceEquality") // the very group that asked, not one that was loaded or made since
+        @SuppressWarnings("ReferenceEquality") // the same instance, not a group that was reloaded or recreated since
         public void decide(Turn turn) {
             if (turn.group(run.groupId).orElse(null) == run.group) {
                 new GroupTurn(run.group, turn).onResolved(run.image, run.complete, topics);

@@ -42,19 +42,19 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group whose partitions the broker assigns (KIP-848): its members, the targets of the assignor, and the three epochs.
- * The group's epoch grows with every change of members, subscriptions or topics; the assignment epoch is that of the
- * targets; a member's epoch is that of the target it has reached. {@link #apply} is all that changes what is in the log;
- * decisions are made in {@link GroupTurn}. Owned by the core's thread.
+ * A group whose partitions the broker assigns (KIP-848), with its members, target assignment and three epochs. The
+ * group epoch increases with every change to members, subscriptions or topics. The assignment epoch is the group epoch
+ * for which the target assignment was computed. A member's epoch is the assignment epoch that it has reached. Only
+ * {@link #apply} changes persistent state; {@link GroupTurn} makes the decisions. Owned by the core's thread.
  */
 final class ServerAssignedGroup implements ConsumerGroup {
-    /** Of a group that never had members: epoch 1 stands for "nobody has anything". */
+    /** The epoch of a group that never had members, whose assignment is empty. */
     static final int FIRST_EPOCH = 1;
 
     private final String groupId;
     private final ConsumerGroupConfig config;
 
-    // What is in the log.
+    // Persistent state.
     private int epoch = FIRST_EPOCH;
     private int assignmentEpoch = FIRST_EPOCH;
     private long metadataHash;
@@ -64,7 +64,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     private final Map<String, PartitionSet> targets = new TreeMap<>();
     private final TreeMap<String, List<String>> regexTopics = new TreeMap<>();
 
-    // What follows from it.
+    // Derived state.
     private final Map<String, String> memberIdByInstance = new HashMap<>();
     private final Subscriptions subscriptions = new Subscriptions();
     private final Map<String, Tenure> tenures = new HashMap<>();
@@ -72,7 +72,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     private Holdings holdings;
     private final GroupFootprint footprint;
 
-    // What does not outlive a restart.
+    // Transient state, lost on restart.
     private final MemberClocks clocks = new MemberClocks();
     private final PatternReaders readers = new PatternReaders();
     private final Pending pending = new Pending();
@@ -83,26 +83,26 @@ final class ServerAssignedGroup implements ConsumerGroup {
         this.footprint = new GroupFootprint(groupId, subscriptions);
     }
 
-    /** What this group is up to on this broker. */
+    /** Cached settings and the status of background work; not persisted. */
     static final class Pending {
-        /** The version of the image at which topics and settings were last looked at. */
+        /** The image version from which topics and settings were last read. */
         long imageVersion = -1;
 
         int sessionTimeoutMs;
         int heartbeatIntervalMs;
         int assignmentIntervalMs;
-        /** When members were last given something; long ago where that is not known. */
+        /** The time of the last non-empty assignment, or 0 if unknown. */
         long assignedMs;
-        /** When the next assignment is to be made that had to wait for its interval. */
+        /** The time of the next assignment, if one is waiting for the assignment interval. */
         long assignMs = NEVER;
 
         boolean assigning;
         boolean resolving;
-        /** What expressions were last resolved on; null before. */
+        /** The image of the last regex resolution, or null if there was none. */
         ClusterImage resolvedOn;
-        /** Whether every member that asks by one had been heard then. */
+        /** Whether the permissions of all regex subscribers were known at that time. */
         boolean resolvedForAll;
-        /** What each expression stands for to each principal that asks for it. */
+        /** The matches by expression and principal. */
         final Map<String, Map<String, List<String>>> topicsOfReaders = new HashMap<>();
 
         /** Expressions whose latest matches did not fit in memory. */
@@ -112,7 +112,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         String user = "";
     }
 
-    // ---- what it is
+    // ---- accessors
 
     @Override
     public String groupId() {
@@ -193,7 +193,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return metadataHash;
     }
 
-    /** Ascending by id. */
+    /** Returns the members ordered by id. */
     Collection<Member> members() {
         return Collections.unmodifiableCollection(members.values());
     }
@@ -220,12 +220,12 @@ final class ServerAssignedGroup implements ConsumerGroup {
                 image -> assigned);
     }
 
-    /** Null if there is none. */
+    /** Returns the member, or null if there is none. */
     Member member(String memberId) {
         return members.get(memberId);
     }
 
-    /** The static member of that instance; null if there is none. */
+    /** Returns the static member with the given instance id, or null if there is none. */
     Member memberOfInstance(String instanceId) {
         String memberId = memberIdByInstance.get(instanceId);
         return memberId == null ? null : members.get(memberId);
@@ -239,18 +239,18 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return targets.containsKey(memberId);
     }
 
-    /** What an expression stands for, ascending; null while that is not known. */
+    /** Returns the sorted matches of an expression, or null if it is not resolved yet. */
     List<String> regexTopics(String regex) {
         return regexTopics.get(regex);
     }
 
-    /** The same to members of one principal, who may not know of all that others do. */
+    /** Returns the matches that a principal may describe. */
     List<String> regexTopics(String regex, String principal) {
         Map<String, List<String>> ofReaders = pending.topicsOfReaders.getOrDefault(regex, Map.of());
         return ofReaders.getOrDefault(principal, regexTopics.get(regex));
     }
 
-    /** Every expression that is resolved, ascending. */
+    /** Returns the resolved expressions in ascending order. */
     Collection<String> resolvedRegexes() {
         return regexTopics.keySet();
     }
@@ -263,7 +263,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return readers;
     }
 
-    /** Whether all members that ask by an expression have been heard since this broker has the group. */
+    /** Returns whether every regex subscriber has sent a heartbeat since the group was loaded. */
     boolean allReadersHeard() {
         return readers.count() == subscriptions.regexMembers();
     }
@@ -276,13 +276,13 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return pending;
     }
 
-    /** The assignor in force: the one most members ask for, else the broker's default. */
+    /** Returns the assignor that most members request, or else the broker's default. */
     @Override
     public String assignor() {
         return subscriptions.mostWantedAssignor().orElse(config.assignors().get(0));
     }
 
-    /** What of the set no member has, nor may have still. */
+    /** Returns the partitions in {@code wanted} that are neither assigned nor pending revocation. */
     PartitionSet free(PartitionSet wanted) {
         if (holdings == null) {
             holdings = Holdings.of(members.values());
@@ -290,7 +290,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return holdings.free(wanted);
     }
 
-    /** Whether the member asks for the topic, by name or by its expression; it does not by that for one that it may not know of. */
+    /** Returns whether the member subscribes to the topic by name, or by a regular expression and may describe it. */
     boolean subscribes(Member member, TopicImage topic) {
         MemberSubscription s = member.subscription();
         List<String> matched = s.regex().isEmpty() ? null : regexTopics.get(s.regex());
@@ -300,7 +300,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
                         && readers.mayKnow(member.memberId(), topic.name()));
     }
 
-    /** A number that is another when a topic the group consumes comes, goes, grows or is made anew. */
+    /** Returns a hash that changes when a subscribed topic is created, deleted, expanded or recreated. */
     long hashOf(ClusterImage image) {
         long[] sum = new long[1];
         Consumer<String> add = name ->
@@ -316,7 +316,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return sum[0];
     }
 
-    /** The finisher of SplitMix64. */
+    /** The SplitMix64 finalizer. */
     private static long mix(long value) {
         long z = value + 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -456,7 +456,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     @Override
     public Errors checkCommit(String memberId, String instanceId, int memberEpoch, short version, long nowMs) {
         if (memberEpoch < 0 && members.isEmpty()) {
-            return Errors.NONE; // nobody manages the group: anyone may commit
+            return Errors.NONE; // an empty group accepts commits from anyone
         }
         Member member = members.get(memberId);
         if (instanceId != null
@@ -478,7 +478,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return Errors.NONE;
     }
 
-    /** The first version of OffsetCommit in which a member of the consumer protocol may commit (KIP-848). */
+    /** The first OffsetCommit version that consumer protocol members may use (KIP-848). */
     private static final short FIRST_OFFSET_COMMIT_VERSION = 9;
 
     @Override
@@ -545,10 +545,10 @@ final class ServerAssignedGroup implements ConsumerGroup {
 
     @Override
     public void failWaiting(Turn turn, Errors error) {
-        // Every request of this protocol is answered in the turn that it comes in.
+        // Requests of this protocol never wait in the group.
     }
 
-    // ---- members of the classic protocol
+    // ---- classic protocol members
 
     @Override
     public void classicJoin(
@@ -573,7 +573,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return ClassicMembers.leave(new GroupTurn(this, turn), identity);
     }
 
-    /** The static member's or dynamic member's record, or why there is none (KIP-345). */
+    /** Validates the member id and the instance id of a request (KIP-345). */
     Errors checkMember(String memberId, String instanceId) {
         if (instanceId != null && !instanceId.isEmpty()) {
             Member present = memberOfInstance(instanceId);

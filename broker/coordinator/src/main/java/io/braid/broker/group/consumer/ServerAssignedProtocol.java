@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The protocol of KIP-848, whole. Immutable. */
+/** The implementation of the consumer protocol (KIP-848). Immutable. */
 public final class ServerAssignedProtocol implements ConsumerProtocol {
     private final ConsumerGroupConfig config;
 

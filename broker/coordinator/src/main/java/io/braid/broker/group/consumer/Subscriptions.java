@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the members of a group ask for, counted, so that nothing need be asked of each. Owned by the group. */
+/** Reference counts of the members' subscriptions, so that queries need not scan all members. Owned by the group. */
 final class Subscriptions {
     private final Map<String, Integer> names = new HashMap<>();
     private final TreeMap<String, Integer> regexes = new TreeMap<>();
@@ -14,7 +14,7 @@ final class Subscriptions {
     private int classicMembers;
     private int regexMembers;
 
-    /** A member asks for {@code now} what was {@code before}; {@link MemberSubscription#NONE} for no member. */
+    /** Replaces a member's subscription. {@link MemberSubscription#NONE} represents an absent member. */
     void replace(MemberSubscription before, MemberSubscription now) {
         if (!before.topics().equals(now.topics())) {
             before.topics().forEach(topic -> count(names, topic, -1));
@@ -29,22 +29,22 @@ final class Subscriptions {
                 (now.classic().isPresent() ? 1 : 0) - (before.classic().isPresent() ? 1 : 0);
     }
 
-    /** Topics some member asks for by name. */
+    /** Returns the topics that at least one member subscribes to by name. */
     Set<String> names() {
         return names.keySet();
     }
 
-    /** Expressions some member asks for, ascending. */
+    /** Returns the subscribed regular expressions in ascending order. */
     Set<String> regexes() {
         return regexes.keySet();
     }
 
-    /** How many members ask by an expression. */
+    /** Returns the number of members that subscribe with a regular expression. */
     int regexMembers() {
         return regexMembers;
     }
 
-    /** The assignor most members ask for, the first by name of several; empty if none asks for any. */
+    /** Returns the assignor that most members request, with ties broken by name, or empty if no member requests one. */
     Optional<String> mostWantedAssignor() {
         String most = null;
         for (Map.Entry<String, Integer> entry : assignors.entrySet()) {

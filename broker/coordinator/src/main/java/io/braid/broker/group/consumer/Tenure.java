@@ -6,21 +6,21 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Since which of its epochs a member has had its partitions without a break: it may commit their offsets in any epoch since
- * then (KIP-1251), so that a commit that crosses a rebalance is not lost. Follows from the records of the log; after a restart
- * it may know less. Owned by the group.
+ * Tracks the epoch since which a member has continuously owned each partition. The member may commit a partition's
+ * offset with any epoch since then (KIP-1251), so a commit that overlaps a rebalance is not lost. Derived from the log
+ * records; a reload may lose some history. Owned by the group.
  */
 final class Tenure {
-    /** Epochs that are told apart; a commit is not on its way for longer. */
+    /** The number of epochs to track; no commit stays in flight for longer. */
     private static final int MAX_EPOCHS = 8;
 
-    /** What was had in an epoch, and has been since. */
+    /** The partitions that the member has owned continuously since an epoch. */
     private record Since(int epoch, PartitionSet partitions) {}
 
-    // Ascending by epoch; each has all that the one before it has, and more.
+    // Ordered by epoch; each entry is a strict superset of the previous one.
     private List<Since> known = List.of();
 
-    /** The member is in another epoch, or has other partitions. */
+    /** Records a change of the member's epoch or partitions. */
     void update(Member member) {
         if (member.epoch() <= 0) {
             known = List.of();

@@ -11,16 +11,16 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Topics with the same subscribers. Where all members subscribe to the same, there is one class, and what an assignor
- * does a class does not grow with the number of topics.
+ * A set of topics with the same subscribers. If all members have the same subscription, there is one class, so an
+ * assignor's per-class work does not grow with the number of topics.
  *
- * @param members indexes into the input's members, ascending; never empty
- * @param topics ascending by id
+ * @param members sorted indexes into the input's members; never empty
+ * @param topics ordered by id
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record TopicClass(int[] members, List<Uuid> topics) {
 
-    /** The classes of all existing topics with a subscriber, in the order of their first topics. */
+    /** Returns the classes of all existing topics with a subscriber, ordered by their first topic. */
     static List<TopicClass> of(AssignmentInput input) {
         Map<Set<Uuid>, List<Integer>> bySubscription = new LinkedHashMap<>();
         List<Candidate> members = input.members();
@@ -55,7 +55,7 @@ record TopicClass(int[] members, List<Uuid> topics) {
         return classes;
     }
 
-    /** Partitions of all its topics. */
+    /** Returns the total number of partitions. */
     int partitions(AssignmentInput input) {
         int sum = 0;
         for (Uuid topic : topics) {

@@ -17,7 +17,7 @@ final class TopicPattern {
         this.internal = internal;
     }
 
-    /** @throws IllegalArgumentException if it is no valid expression, or too large; the message says why */
+    /** @throws IllegalArgumentException if the expression is invalid or too large; the message gives the reason */
     static TopicPattern compile(String regex) {
         return new TopicPattern(ClientPattern.compile(regex), regex.contains("__"));
     }

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Evens out the number of partitions a member has, moving as few as it can. Where all subscribe to the same, no two
- * members differ by more than one; where they do not, no partition has a subscriber that has two fewer than its owner
- * (up to {@value #MAX_ROUNDS} rounds of evening out).
+ * Balances the number of partitions per member with as few moves as possible. With identical subscriptions, no two
+ * members differ by more than one partition. Otherwise, no subscriber of a partition has two fewer than its owner,
+ * within {@value #MAX_ROUNDS} balancing rounds.
  *
- * <p>Works on counts first, a class of topics with the same subscribers at a time, and only then on partitions: a
- * member keeps its lowest and takes what is free in order, which keeps ranges long.
+ * <p>It first computes counts, one class of topics with the same subscribers at a time, and then picks partitions: a
+ * member keeps its lowest ones and takes free ones in order, which keeps ranges long.
  */
 final class UniformAssignor implements Assignor {
 
@@ -49,7 +49,7 @@ final class UniformAssignor implements Assignor {
         return byMember;
     }
 
-    /** What each member may keep, by class; {@code owned} gets the union. */
+    /** Returns the partitions that each member may keep, by class, and stores their union in {@code owned}. */
     private static List<Shares> shares(AssignmentInput input, Map<Uuid, PartitionRanges> owned) {
         List<Shares> all = new ArrayList<>();
         Map<Uuid, Shares> ofTopic = new HashMap<>();
@@ -113,7 +113,10 @@ final class UniformAssignor implements Assignor {
         }
     }
 
-    /** How many partitions of one class of topics each of its subscribers has; arrays are by place among them. */
+    /**
+     * The partition count of each subscriber in one class of topics. Arrays are indexed by position among the
+     * subscribers.
+     */
     private static final class Shares {
         final TopicClass topics;
         final int total;
@@ -139,7 +142,7 @@ final class UniformAssignor implements Assignor {
             }
         }
 
-        /** Gives what nobody has to the least loaded. */
+        /** Gives the unowned partitions to the least-loaded members. */
         void pourFree(int[] loads) {
             int free = total;
             for (int count : counts) {
@@ -148,7 +151,7 @@ final class UniformAssignor implements Assignor {
             pour(free, loads);
         }
 
-        /** Takes from those above the mean of the subscribers and gives to the least loaded: no detours. */
+        /** Moves partitions directly from members above the subscribers' mean to the least-loaded members. */
         boolean shaveAboveMean(int[] loads) {
             long sum = 0;
             for (int member : topics.members()) {
@@ -167,7 +170,7 @@ final class UniformAssignor implements Assignor {
             return shaved > 0;
         }
 
-        /** Evens out the class for good, all else staying. */
+        /** Balances this class fully while the other classes stay fixed. */
         boolean level(int[] loads) {
             int[] base = new int[counts.length];
             for (int i = 0; i < base.length; i++) {
@@ -197,7 +200,7 @@ final class UniformAssignor implements Assignor {
             }
         }
 
-        /** Turns counts into partitions: keep the lowest, take from what is free. */
+        /** Converts counts to partitions: each member keeps its lowest ones and takes the rest from the free ones. */
         void handOut(AssignmentInput input, Map<Uuid, PartitionRanges> owned, PartitionSet[] result) {
             for (int i = 0; i < counts.length; i++) {
                 PartitionSet keep = kept[i].size() > counts[i] ? kept[i].lowest(counts[i]) : kept[i];

@@ -1,14 +1,16 @@
 /**
- * Groups whose partitions the broker assigns (KIP-848).
+ * Consumer groups, whose partitions the broker assigns (KIP-848).
  *
- * <p>{@link io.braid.broker.group.consumer.ServerAssignedProtocol} is the door, {@link
- * io.braid.broker.group.consumer.ServerAssignedGroup} the state, {@link io.braid.broker.group.consumer.GroupTurn} the steps
- * of a decision. The way of a member: {@link io.braid.broker.group.consumer.ConsumerHeartbeat} notes what it says; if that
- * gives the group a new epoch, an {@link io.braid.broker.group.consumer.Assignor} makes new targets (on another thread if
- * that is dear); {@link io.braid.broker.group.consumer.Reconciler} takes the member one step towards its target at each
- * heartbeat, and gives it nothing that another member may have still.
+ * <p>{@link io.braid.broker.group.consumer.ServerAssignedProtocol} is the entry point,
+ * {@link io.braid.broker.group.consumer.ServerAssignedGroup} holds the state, and
+ * {@link io.braid.broker.group.consumer.GroupTurn} has the transitions.
+ * {@link io.braid.broker.group.consumer.ConsumerHeartbeat} stores a member's subscription. If that bumps the group
+ * epoch, an {@link io.braid.broker.group.consumer.Assignor} computes a new target assignment, in the background if it
+ * is expensive. On each heartbeat, {@link io.braid.broker.group.consumer.Reconciler} moves the member one step toward
+ * its target, and never assigns a partition that another member may still own.
  *
- * <p>Partitions are kept as ranges throughout ({@link io.braid.broker.group.assignment.PartitionRanges}). Everything is owned
- * by the thread of its core; assignors and the look-up of regular expressions work on immutable views.
+ * <p>Partitions are always stored as ranges ({@link io.braid.broker.group.assignment.PartitionRanges}). All state is
+ * owned by the core's thread; assignors and regex resolution work on immutable views.
  */
 package io.braid.broker.group.consumer;
+

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** AddOffsetsToTxn: an older client is going to commit offsets of a group in its transaction. */
+/** Handles AddOffsetsToTxn, which clients before KIP-890 send before they commit a group's offsets in a transaction. */
 public final class AddOffsetsToTxnHandler
         implements AnsweringHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
     private static final int KNOWS_FENCED = 2;
@@ -46,7 +46,7 @@ public final class AddOffsetsToTxnHandler
         } else if (request.transactionalId().isEmpty()) {
             refusal = Errors.INVALID_REQUEST;
         } else if (offsets.isEmpty()) {
-            refusal = Errors.COORDINATOR_NOT_AVAILABLE; // made when the group's coordinator is looked for
+            refusal = Errors.COORDINATOR_NOT_AVAILABLE; // FindCoordinator for the group creates the topic
         }
         if (refusal != Errors.NONE) {
             return CompletableFuture.completedFuture(failure(version, request, refusal));

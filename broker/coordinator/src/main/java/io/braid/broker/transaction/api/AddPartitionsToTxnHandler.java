@@ -28,8 +28,8 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * AddPartitionsToTxn: an older client says which partitions it is going to write to. The coordinator remembers their shards. From version 4 on the request
- * comes from brokers and names several transactions.
+ * Handles AddPartitionsToTxn, with which clients before KIP-890 declare the partitions that they will write to. The
+ * coordinator stores their shards. From version 4, the request comes from brokers and may list several transactions.
  */
 public final class AddPartitionsToTxnHandler
         implements AnsweringHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {

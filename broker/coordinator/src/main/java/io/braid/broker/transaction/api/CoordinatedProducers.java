@@ -12,7 +12,9 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** InitProducerId with a transactional id. Two-phase commit (KIP-939) is refused as Kafka does where it is switched off. */
+/**
+ * Handles InitProducerId with a transactional id. Rejects two-phase commit (KIP-939) as Kafka does when it is disabled.
+ */
 public final class CoordinatedProducers implements TransactionalProducers {
     private final TransactionCoordinator transactions;
 
@@ -38,7 +40,7 @@ public final class CoordinatedProducers implements TransactionalProducers {
 
     private Errors refusal(InitProducerIdRequestData request) {
         if (!transactions.isEnabled()) {
-            return Errors.UNSUPPORTED_VERSION; // brokers of an older release are in the cluster
+            return Errors.UNSUPPORTED_VERSION; // the cluster still has brokers of an older release
         }
         if (request.keepPreparedTxn()) {
             return Errors.UNSUPPORTED_VERSION;

@@ -23,7 +23,9 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicDat
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeTransactions: state and partitions of transactional ids. The partitions are asked of the shards that take part. */
+/**
+ * Handles DescribeTransactions. The state comes from the coordinator, and the partitions from the participating shards.
+ */
 public final class DescribeTransactionsHandler
         implements ChargingHandler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
     private final TransactionCoordinator transactions;

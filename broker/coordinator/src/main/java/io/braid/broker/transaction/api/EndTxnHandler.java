@@ -11,7 +11,10 @@ import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** EndTxn: commits or aborts. From version 5 on each transaction has an epoch of its own, and the answer names the next (KIP-890). */
+/**
+ * Handles EndTxn, which commits or aborts a transaction. From version 5, every transaction bumps the producer epoch and
+ * the response carries the new one (KIP-890).
+ */
 public final class EndTxnHandler implements AnsweringHandler<EndTxnRequestData, EndTxnResponseData> {
     private static final int KNOWS_FENCED = 2;
     private static final int EPOCHS = 5;

@@ -15,7 +15,10 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListTransactions: the transactional ids that this broker coordinates, by state, producer, duration and pattern. */
+/**
+ * Handles ListTransactions: lists the transactional ids that this broker coordinates, filtered by state, producer,
+ * duration and pattern.
+ */
 public final class ListTransactionsHandler
         implements AnsweringHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
     private final TransactionCoordinator transactions;

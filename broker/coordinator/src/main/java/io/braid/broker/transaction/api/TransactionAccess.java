@@ -7,7 +7,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** What the handlers of transactions have in common. */
+/** Helpers shared by the transaction handlers. */
 final class TransactionAccess {
     private TransactionAccess() {}
 
@@ -15,16 +15,16 @@ final class TransactionAccess {
         return authorizer.allows(caller, operation, ResourceType.TRANSACTIONAL_ID, transactionalId);
     }
 
-    /** The error that a future ended in. */
+    /** Returns the Kafka error for a future's failure. */
     static Errors errorOf(Throwable thrown) {
         return Errors.forException(
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown);
     }
 
     /**
-     * The error as clients of that version know it.
+     * Maps an error to one that the request version supports.
      *
-     * @param knowsFenced first version that knows PRODUCER_FENCED
+     * @param knowsFenced the first version that supports PRODUCER_FENCED
      */
     static Errors forVersion(Errors error, short version, int knowsFenced) {
         return error == Errors.PRODUCER_FENCED && version < knowsFenced ? Errors.INVALID_PRODUCER_EPOCH : error;

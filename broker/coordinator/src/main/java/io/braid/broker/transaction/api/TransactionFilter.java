@@ -5,7 +5,7 @@ import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 
-/** Which transactional ids a ListTransactions asks for. Immutable, as long as the request is. */
+/** The filters of a ListTransactions request. Immutable as long as the request is not modified. */
 record TransactionFilter(ListTransactionsRequestData request, ClientPattern pattern, long nowMs)
         implements Predicate<Described> {
 

@@ -8,7 +8,7 @@ import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import io.braid.protocol.page.PageApis;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The APIs of transactions that nobody else answers. */
+/** Registers the handlers of the APIs that serve only transactions. */
 public record TransactionHandlers(TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer) {
     public void addTo(HandlerTable.Builder table) {
         table.kafka(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(transactions, metadata, authorizer))

@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListTransactionsPage: ListTransactions in pages, in the order of the ids. */
+/** Handles ListTransactionsPage, which is ListTransactions with pagination, ordered by id. */
 final class TransactionsPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
     private final TransactionCoordinator transactions;
     private final Authorizer authorizer;

@@ -1,2 +1,2 @@
-/** The requests of clients about transactions: each handler checks rights, and hands over to the coordinator. */
+/** The request handlers of the transaction APIs. Each authorizes the request and passes it to the coordinator. */
 package io.braid.broker.transaction.api;

@@ -7,9 +7,9 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * AddPartitionsToTxn and AddOffsetsToTxn: an older client says what it is going to write to. Its partitions are shards by now.
+ * Processes AddPartitionsToTxn and AddOffsetsToTxn, whose partitions have already been mapped to participants.
  *
- * @param verifyOnly whether they are to be in the transaction already
+ * @param verifyOnly whether to only check that the participants are in the transaction
  */
 record AddParticipants(
         String key, ProducerIdentity producer, List<Participant> participants, boolean verifyOnly, Reply<Errors> reply)

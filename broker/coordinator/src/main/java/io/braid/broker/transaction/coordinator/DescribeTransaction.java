@@ -4,7 +4,7 @@ import io.braid.broker.coordinator.Reply;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Looks at one transactional id. */
+/** Reads the state of one transactional id. */
 record DescribeTransaction(String key, Reply<TransactionState> reply) implements TransactionRequest {
     DescribeTransaction {
         Objects.requireNonNull(key);

@@ -6,12 +6,16 @@ import io.braid.broker.transaction.TransactionEnd;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** What a core has done elsewhere. It hands these replies out with what is to be done, and each is called when that may begin: once what it rests on is committed. */
+/**
+ * The side effects that a core requests. The core returns each as a deferred response, so an effect starts only after
+ * the records that it depends on are committed.
+ */
 interface Effects {
     /**
-     * Participants are to be told of a transaction's end; what comes of it returns as a {@link ParticipantsAnswered}. Immutable.
+     * A request to send a transaction's outcome to participants. The result returns as a {@link ParticipantsAnswered}.
+     * Immutable.
      *
-     * @param to at least one
+     * @param to the participants; never empty
      */
     record Order(String transactionalId, TransactionEnd end, List<Participant> to) {
         public Order {
@@ -24,9 +28,12 @@ interface Effects {
     /** Reports that a transaction completed without these participants; see {@link DeferredMarker}. */
     Reply<Order> deferred();
 
-    /** The transaction of this id was aborted because it was open for longer than its time-out. */
+    /** Reports that the transaction of an id was aborted because it timed out. */
     Reply<String> timedOut();
 
-    /** A new producer id is needed: the function makes it, or -1 when there is none now, the next request. */
+    /**
+     * Allocates a producer id. The function receives the id, or -1 if none is available, and returns the follow-up
+     * request.
+     */
     Reply<LongFunction<TransactionRequest>> producerId();
 }

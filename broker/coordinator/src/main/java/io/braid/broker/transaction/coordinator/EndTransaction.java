@@ -5,9 +5,10 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * EndTxn: commits or aborts. It is answered when the decision is in the log, with the producer's identity from then on.
+ * Processes EndTxn, which commits or aborts. The response is sent once the decision is in the log, and carries the
+ * producer id and epoch to use next.
  *
- * @param epochs whether the client takes a new epoch for each transaction (KIP-890)
+ * @param epochs whether every transaction bumps the producer epoch (KIP-890)
  * @param freshId as in {@link InitProducer}
  */
 record EndTransaction(
@@ -53,7 +54,7 @@ record EndTransaction(
         return state.status() != TransactionStatus.EMPTY && state.status() != TransactionStatus.ONGOING;
     }
 
-    /** The client missed the answer. */
+    /** Handles a retry from a client that missed the response. */
     private void repeat(TransactionTurn turn, TransactionState state) {
         if (commit != state.status().commits()) {
             turn.fail(reply, Errors.INVALID_TXN_STATE);
@@ -70,7 +71,10 @@ record EndTransaction(
         }
     }
 
-    /** A new client may not know whether anything of its transaction arrived. It must get a new epoch, so that nothing does later. */
+    /**
+     * Handles an EndTxn without an open transaction. A KIP-890 client may not know whether any of its writes arrived,
+     * so it needs a new epoch that fences late ones.
+     */
     private void endNothing(TransactionTurn turn, TransactionState state) {
         if (commit) {
             turn.fail(reply, Errors.INVALID_TXN_STATE);

@@ -4,7 +4,10 @@ import io.braid.broker.coordinator.DeadlineHeap;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Forgets transactional ids that nobody has used for long. Looks at some at a time, at all of them once in an interval. Owned by the core's thread. */
+/**
+ * Deletes expired transactional ids. Scans a few ids per poll, and every id once per interval. Owned by the core's
+ * thread.
+ */
 final class IdExpiry {
     private static final int IDS_A_POLL = 1000;
 

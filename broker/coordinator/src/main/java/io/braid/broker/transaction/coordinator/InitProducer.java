@@ -6,11 +6,12 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * InitProducerId: gives a transactional id to a producer, in an epoch that fences whoever had it. A transaction that is open is aborted first.
+ * Processes InitProducerId: assigns a transactional id to a producer, with an epoch that fences the previous producer.
+ * An open transaction is aborted first.
  *
  * @param user the principal that sent the request
- * @param as what the producer was until now, when it goes on after an error (KIP-360)
- * @param freshId a new producer id, {@link #NOT_ASKED}, or -1 when none could be had
+ * @param as the producer's current id and epoch, if it is recovering from an error (KIP-360)
+ * @param freshId a new producer id, {@link #NOT_ASKED}, or -1 if none was available
  */
 record InitProducer(
         String key,
@@ -58,7 +59,7 @@ record InitProducer(
         }
     }
 
-    /** Whether somebody else has the id by now. A retry of what was answered before is none. */
+    /** Returns whether another producer has taken over the id. A retry of an earlier request is not fenced. */
     private boolean isFenced(TransactionState state) {
         if (as.isEmpty()) {
             return false;
@@ -74,7 +75,7 @@ record InitProducer(
         return !current && !former;
     }
 
-    /** Comes back when that is done, and finds the epoch that it may have. */
+    /** Aborts the open transaction, and processes this request again once the abort has completed. */
     private void abort(TransactionTurn turn, TransactionState state) {
         short former = as.isPresent() ? state.producerEpoch() : TransactionState.NO_EPOCH;
         TransactionCore.abort(turn, key, state, former);
@@ -97,7 +98,7 @@ record InitProducer(
         }
     }
 
-    /** Whether there is a new producer id; if not, it was asked for, or the request is refused. */
+    /** Returns whether a new producer id is available. If not, requests one or fails the request. */
     private boolean hasFreshId(TransactionTurn turn) {
         if (freshId == NOT_ASKED) {
             turn.withProducerId(id -> new InitProducer(key, user, timeoutMs, as, id, reply));

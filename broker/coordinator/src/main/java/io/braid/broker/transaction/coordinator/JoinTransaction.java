@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A participant is about to hold something of a transaction, see {@link io.braid.broker.transaction.TransactionJoins}. */
+/** Adds or verifies a participant; see {@link io.braid.broker.transaction.TransactionJoins}. */
 record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionRequest {
     JoinTransaction {
         Objects.requireNonNull(join);

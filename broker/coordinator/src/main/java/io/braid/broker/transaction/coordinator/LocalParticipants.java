@@ -21,7 +21,7 @@ final class LocalParticipants {
         this.offsets = offsets;
     }
 
-    /** What each answered, in order. */
+    /** Sends an outcome to local participants and returns their error codes in order. */
     CompletableFuture<List<Errors>> end(TransactionEnd end, List<Told> told) {
         List<CompletableFuture<Errors>> answers = new ArrayList<>(told.size());
         for (Told one : told) {
@@ -37,7 +37,10 @@ final class LocalParticipants {
         return all(answers);
     }
 
-    /** Partitions of some shards in which a producer has something open; fails with an error of Kafka's when one is led elsewhere. */
+    /**
+     * Returns the partitions of the shards in which a producer has an open transaction. Fails with a Kafka error if
+     * another broker leads one of the shards.
+     */
     CompletableFuture<List<OpenPartition>> open(long producerId, List<Integer> shardIds) {
         List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>(shardIds.size());
         for (int shardId : shardIds) {

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What is known of an open or ending transaction besides its state: it does not outlive the coordinator. Transactional ids at rest have none. Owned by
- * the core's thread.
+ * The transient state of an open or completing transaction, which is lost when the coordinator moves. Idle
+ * transactional ids have none. Owned by the core's thread.
  */
 final class OpenTransaction {
-    /** So long a request waits for the transaction before it. */
+    /** The maximum time that a request waits for the previous transaction to complete. */
     static final long PATIENCE_MS = 2000;
 
     /** How long a transaction waits for shards without a leader before it completes with {@link DeferredMarker}s. */
@@ -29,9 +29,9 @@ final class OpenTransaction {
 
     private final long stamp;
     private final List<Waiting> waiting = new ArrayList<>();
-    /** Participants that have not said yet that the transaction is over for them. */
+    /** The participants that have not acknowledged the outcome yet. */
     private final Set<Participant> left = new LinkedHashSet<>();
-    /** Those of them that are to be told again. */
+    /** The subset of these that needs a retry. */
     private final Set<Participant> failed = new LinkedHashSet<>();
 
     private long retryAtMs = DeadlineHeap.NEVER;
@@ -56,32 +56,32 @@ final class OpenTransaction {
         return latestTimeoutMs;
     }
 
-    // ---- who waits for the end
+    // ---- requests that wait for completion
 
     void await(TransactionRequest request, long nowMs) {
         waiting.add(new Waiting(request, nowMs + PATIENCE_MS));
     }
 
-    /** Takes out all that waits. */
+    /** Removes and returns all waiting requests. */
     List<TransactionRequest> takeWaiting() {
         return takeImpatient(DeadlineHeap.NEVER);
     }
 
-    /** Takes out what has waited long enough. */
+    /** Removes and returns the requests whose wait has timed out. */
     List<TransactionRequest> takeImpatient(long nowMs) {
         List<TransactionRequest> taken = new ArrayList<>();
         waiting.removeIf(one -> one.untilMs() <= nowMs && taken.add(one.request()));
         return taken;
     }
 
-    // ---- participants that are told of the end
+    // ---- sending the outcome to participants
 
     void tell(Collection<Participant> participants, long nowMs) {
         left.addAll(participants);
         deferAtMs = nowMs + DEFER_AFTER_MS;
     }
 
-    /** Some have answered; the others are told again after a while. */
+    /** Records the participants' responses, and schedules a retry with backoff for those that failed. */
     void answered(Collection<Participant> ended, Collection<Participant> notYet, long nowMs) {
         ended.forEach(left::remove);
         ended.forEach(failed::remove);
@@ -115,7 +115,7 @@ final class OpenTransaction {
                         .isPresent();
     }
 
-    /** Takes out those that are to be told again now. */
+    /** Removes and returns the participants whose retry is due. */
     List<Participant> takeRetries(long nowMs) {
         if (retryAtMs > nowMs) {
             return List.of();
@@ -126,7 +126,7 @@ final class OpenTransaction {
         return taken;
     }
 
-    /** When something of this is due, apart from the transaction's own time-out. */
+    /** Returns the next retry or wait deadline. This excludes the transaction timeout. */
     long nextDeadlineMs() {
         long next = retryAtMs;
         for (Waiting one : waiting) {

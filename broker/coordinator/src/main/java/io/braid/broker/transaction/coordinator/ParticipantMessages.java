@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells participants of the end of a transaction: each broker that leads some of them gets one message. Thread-safe. */
+/** Sends a transaction's outcome to its participants, with one message per leading broker. Thread-safe. */
 final class ParticipantMessages {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -38,7 +38,7 @@ final class ParticipantMessages {
         this.peers = peers;
     }
 
-    /** Hands over what came of it, once for each broker. */
+    /** Sends the outcome and reports the results to {@code answers}, once per broker. */
     void tell(Effects.Order order, Consumer<ParticipantsAnswered> answers) {
         ClusterImage now = image.get();
         List<Participant> unled = new ArrayList<>();
@@ -46,7 +46,7 @@ final class ParticipantMessages {
         for (Participant one : order.to()) {
             Optional<ShardImage> shard = shardOf(one, now);
             if (shard.isEmpty()) {
-                // Its topic was deleted, and what it held with it.
+                // The participant was deleted with its topic, so there is nothing to complete.
                 answers.accept(new ParticipantsAnswered(
                         order.transactionalId(), order.end().stamp(), List.of(one), List.of()));
             } else if (shard.get().leader() == ShardImage.NO_LEADER) {
@@ -74,7 +74,7 @@ final class ParticipantMessages {
                         .map(topic -> now.shardOf(topic, one.id()));
     }
 
-    /** Completes normally in any case. */
+    /** Never completes exceptionally. */
     private CompletableFuture<List<Errors>> tell(int leader, String clusterId, TransactionEnd end, List<Told> told) {
         if (leader == nodeId) {
             return here.end(end, told);
@@ -97,7 +97,7 @@ final class ParticipantMessages {
         return new ParticipantsAnswered(order.transactionalId(), order.end().stamp(), ended, notYet);
     }
 
-    /** A reply that does something with what is sent, and nothing when what it rests on was not committed. */
+    /** Returns a reply that runs an action once its records are committed, and does nothing if they are not. */
     static <T> Reply<T> whenCommitted(Consumer<T> take) {
         return new Reply<>() {
             @Override

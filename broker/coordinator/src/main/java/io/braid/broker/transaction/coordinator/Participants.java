@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/** Who takes part in a transaction, in two sorted arrays: there are many transactions, and a few shards in each. Immutable. */
+/**
+ * The participants of a transaction, stored compactly as two sorted arrays because there are many transactions with a
+ * few shards each. Immutable.
+ */
 final class Participants {
     static final Participants NONE = new Participants(new int[0], new int[0]);
 
@@ -19,7 +22,7 @@ final class Participants {
         this.offsets = offsets;
     }
 
-    /** @param shards ascending, not changed afterwards; so are {@code offsets} */
+    /** Both arrays must be sorted and must not be modified afterward. */
     static Participants of(int[] shards, int[] offsets) {
         return shards.length + offsets.length == 0 ? NONE : new Participants(shards, offsets);
     }
@@ -57,7 +60,7 @@ final class Participants {
         return shards.length + offsets.length == 0;
     }
 
-    /** Shards first, each kind by ascending ids. */
+    /** Returns the shards and then the offsets partitions, each in ascending order. */
     List<Participant> toList() {
         List<Participant> all = new ArrayList<>(shards.length + offsets.length);
         for (int shard : shards) {
@@ -69,12 +72,12 @@ final class Participants {
         return all;
     }
 
-    /** Ascending; not to be changed. */
+    /** Returns the sorted shard ids. Do not modify the array. */
     int[] shards() {
         return shards;
     }
 
-    /** Ascending; not to be changed. */
+    /** Returns the sorted offsets partitions. Do not modify the array. */
     int[] offsets() {
         return offsets;
     }

@@ -4,10 +4,10 @@ import io.braid.broker.transaction.Participant;
 import java.util.List;
 
 /**
- * What participants said when they were told of an end. Immutable.
+ * The participants' responses to a transaction's outcome. Immutable.
  *
- * @param ended for them the transaction is over
- * @param notYet they must be told again
+ * @param ended the participants that have completed the transaction
+ * @param notYet the participants that need a retry
  */
 record ParticipantsAnswered(String key, long stamp, List<Participant> ended, List<Participant> notYet)
         implements TransactionRequest {

@@ -21,13 +21,13 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What other brokers ask about transactions. Thread-safe. */
+/** Handles transaction requests from other brokers. Thread-safe. */
 public final class PeerHandler implements RequestHandler {
     private final Supplier<ClusterImage> image;
     private final LocalParticipants here;
     private final Function<Join, CompletableFuture<Joined>> joins;
 
-    /** @param joins decides a join here, or says that the coordinator is elsewhere */
+    /** @param joins processes a join locally, or reports that another broker is the coordinator */
     PeerHandler(Supplier<ClusterImage> image, LocalParticipants here, Function<Join, CompletableFuture<Joined>> joins) {
         this.image = image;
         this.here = here;
@@ -38,13 +38,16 @@ public final class PeerHandler implements RequestHandler {
     public void handle(RequestContext context) {
         Optional<CompletableFuture<ApiMessage>> answer = answer(context.apiKey(), context.body());
         if (answer.isEmpty()) {
-            context.close("no handler for key " + context.apiKey());
+            context.close("no handler for API key " + context.apiKey());
         } else {
             var unused = answer.get().thenAccept(context::reply);
         }
     }
 
-    /** The answer to a request, which completes on any thread and never with an exception; empty when that is not about transactions. */
+    /**
+     * Returns the response, which completes on any thread and never exceptionally, or empty if the API is not a
+     * transaction API.
+     */
     public Optional<CompletableFuture<ApiMessage>> answer(short apiKey, ApiMessage request) {
         return switch (apiKey) {
             case ReplicationApis.TRANSACTION_JOIN -> Optional.of(join((TransactionJoinRequest) request));

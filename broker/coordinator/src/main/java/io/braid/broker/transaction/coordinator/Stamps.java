@@ -5,14 +5,14 @@ import io.braid.image.ShardImage;
 import java.util.function.LongSupplier;
 
 /**
- * Numbers transactions of one partition of {@code __transaction_state} upwards, also across coordinators: each begins with the leader epoch that it was elected in. Owned by
- * the partition's thread.
+ * Generates increasing stamps for the transactions of one partition of {@code __transaction_state}. Each coordinator
+ * starts from its leader epoch, so stamps also increase across failovers. Owned by the partition's thread.
  */
 final class Stamps implements LongSupplier {
     private long next;
 
     Stamps(ShardImage shard, int nodeId) {
-        // Somebody else may have been elected already: that epoch is theirs.
+        // If another broker has already been elected, the current epoch belongs to that broker.
         int epoch = shard.leader() == nodeId ? shard.leaderEpoch() : shard.leaderEpoch() - 1;
         next = TransactionEnd.stamp(epoch, 0);
     }

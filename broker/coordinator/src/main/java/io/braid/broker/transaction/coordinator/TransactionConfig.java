@@ -1,7 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 /**
- * Settings of the coordinator of transactions.
+ * Settings of the transaction coordinator.
  *
  * @param maxTimeoutMs transaction.max.timeout.ms
  * @param idExpirationMs transactional.id.expiration.ms

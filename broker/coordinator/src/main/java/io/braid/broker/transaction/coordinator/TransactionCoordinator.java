@@ -17,13 +17,14 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The transactional ids that this broker coordinates, for the handlers of requests: each goes to the partition of its id.
+ * The request handlers' entry point to the transactional ids that this broker coordinates. Routes each request to its
+ * id's partition.
  *
- * <p>Thread-safe; nothing blocks. A future completes on any thread, with the exception of a Kafka error when the request failed.
+ * <p>Thread-safe and non-blocking. Futures complete on any thread, and fail with the exception of a Kafka error.
  */
 public final class TransactionCoordinator {
     private static final int IDS_A_PAGE = 10_000;
-    /** However many partitions there are. */
+    /** Applies regardless of the number of partitions. */
     private static final int MIN_IDS_A_PART = 100;
 
     private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
@@ -51,9 +52,9 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * A transactional id as it is shown.
+     * The description of a transactional id.
      *
-     * @param startedMs of its latest transaction, -1 when there was none
+     * @param startedMs the start of its latest transaction, or -1 if there was none
      */
     public record Described(
             String transactionalId, Producer producer, String state, int timeoutMs, long startedMs, boolean open) {
@@ -68,21 +69,21 @@ public final class TransactionCoordinator {
         }
     }
 
-    /** Whether every broker of the cluster knows transactions. */
+    /** Returns whether every broker in the cluster supports transactions. */
     public boolean isEnabled() {
         return partitions.image().metadataVersion() >= MetadataVersion.TRANSACTIONS;
     }
 
-    /** Finds the coordinators of transactional ids, one for each, for clients of a listener; makes the topic if need be. */
+    /** Finds the coordinator of each transactional id for clients of a listener. Creates the topic if necessary. */
     public CompletableFuture<List<Coordinator>> find(List<String> transactionalIds, String listener) {
         return topic.find(transactionalIds, listener);
     }
 
     /**
-     * Gives a transactional id to a producer, in an epoch that fences whoever had it.
+     * Assigns a transactional id to a producer, with an epoch that fences the previous producer.
      *
      * @param user the principal that is charged for a new id
-     * @param as who the producer was until now, if it goes on after an error
+     * @param as the producer's current id and epoch, if it is recovering from an error
      */
     public CompletableFuture<Producer> init(String transactionalId, String user, int timeoutMs, Optional<Producer> as) {
         return this.<ProducerIdentity>ask(reply -> new InitProducer(
@@ -91,9 +92,9 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Takes note of what an older client is going to write to.
+     * Adds participants to a transaction for a client before KIP-890.
      *
-     * @param verifyOnly whether they are to be in the transaction already
+     * @param verifyOnly whether to only check that the participants are in the transaction
      */
     public CompletableFuture<Errors> add(
             String transactionalId, Producer producer, List<Participant> participants, boolean verifyOnly) {
@@ -101,9 +102,10 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Commits or aborts; completes when that is decided, with the producer as it goes on.
+     * Commits or aborts a transaction. Completes once the decision is in the log, with the producer id and epoch to use
+     * next.
      *
-     * @param epochs whether the client takes a new epoch for each transaction
+     * @param epochs whether every transaction bumps the producer epoch
      */
     public CompletableFuture<Producer> end(String transactionalId, Producer producer, boolean commit, boolean epochs) {
         return this.<ProducerIdentity>ask(reply -> new EndTransaction(
@@ -116,20 +118,23 @@ public final class TransactionCoordinator {
                 .thenApply(state -> Described.of(transactionalId, state));
     }
 
-    /** The partitions in which the id's transaction has something; asks the shards that take part. */
+    /** Queries the participating shards for the partitions to which the id's transaction has written. */
     public CompletableFuture<List<OpenPartition>> partitions(String transactionalId) {
         return this.<TransactionState>ask(reply -> new DescribeTransaction(transactionalId, reply))
                 .thenCompose(openPartitions::of);
     }
 
-    /** All ids of the partitions that this broker leads; COORDINATOR_LOAD_IN_PROGRESS while one of them is loaded. */
+    /**
+     * Lists the ids of all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is
+     * loading.
+     */
     public CompletableFuture<List<Described>> list() {
         return partitions.inspectAll(core -> core.state().keys().stream()
                 .map(id -> Described.of(id, core.state().get(id).orElseThrow()))
                 .toList());
     }
 
-    /** The next of these ids, in their order, of the partitions that this broker leads. */
+    /** Returns the next page of this broker's transactional ids, in ascending order. */
     public CompletableFuture<NextEntries.Page<Described>> page(String after, Predicate<Described> wanted) {
         int each = Math.max(MIN_IDS_A_PART, IDS_A_PAGE / Math.max(1, partitions.count()));
         return partitions
@@ -148,7 +153,7 @@ public final class TransactionCoordinator {
                 .thenApply(NextEntries::join);
     }
 
-    /** Whether there is a state of that name. */
+    /** Returns whether {@code name} is a transaction state. */
     public static boolean isState(String name) {
         return TransactionStatus.named(name).isPresent();
     }

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The coordinator of the transactional ids in one partition of {@code __transaction_state}: pure, single-threaded, deterministic. Owned by the thread of
- * the partition's shard.
+ * The transaction coordinator's state machine for one partition of {@code __transaction_state}: pure, single-threaded
+ * and deterministic. Owned by the thread of the partition's shard.
  */
 final class TransactionCore implements CoordinatorCore<TransactionRecord, TransactionRequest> {
     private static final long DEFERRED_RETRY_MS = 1000;
@@ -32,7 +32,10 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     private final IdExpiry expiry;
     private long lastMs;
 
-    /** @param stamps each greater than all before, also of earlier coordinators of the partition */
+    /**
+     * @param stamps supplies stamps that are greater than all earlier ones, including those of previous
+     *     coordinators
+     */
     TransactionCore(TransactionConfig config, Effects effects, LongSupplier stamps, MemoryAccount memory) {
         this.states = new TransactionStates(memory);
         this.config = config;
@@ -61,7 +64,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         states.apply(record);
     }
 
-    /** Ends that were decided are said again. */
+    /** Schedules timeouts, and resends the outcome of every transaction in a prepare state. */
     @Override
     public void onLoaded(long nowMs) {
         lastMs = Math.max(lastMs, nowMs);
@@ -137,9 +140,9 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     /**
-     * Aborts an open transaction that its producer did not end. The next epoch fences that.
+     * Aborts an open transaction that its producer did not end, and fences the producer by bumping the epoch.
      *
-     * @param formerEpoch of the producer if it may go on, else -1
+     * @param formerEpoch the producer's epoch if it may recover, otherwise -1
      */
     static void abort(TransactionTurn turn, String id, TransactionState state, short formerEpoch) {
         short fencing = (short) (state.producerEpoch() + 1);
@@ -149,14 +152,16 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         turn.end(id);
     }
 
-    /** When the oldest transaction that is open or ending began; {@link Long#MAX_VALUE} when there is none. */
+    /**
+     * Returns the start time of the oldest open or completing transaction, or {@link Long#MAX_VALUE} if there is none.
+     */
     long oldestStartMs() {
         return states.oldestStartMs();
     }
 
-    // ---- ends
+    // ---- completing transactions
 
-    /** The end is decided: see {@link TransactionTurn#end}. */
+    /** Starts completing a transaction; see {@link TransactionTurn#end}. */
     void end(TransactionTurn turn, String id) {
         List<Participant> all = states.get(id).orElseThrow().participants().toList();
         open(id).tell(all, turn.nowMs());
@@ -179,7 +184,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
                 state.producerId(), state.producerEpoch(), state.status().commits(), open(id).stamp());
     }
 
-    /** Some participants have answered. */
+    /** Processes the responses of some participants. */
     void answered(TransactionTurn turn, ParticipantsAnswered answers) {
         removeDelivered(turn, answers);
         OpenTransaction transaction = open.get(answers.key());
@@ -229,7 +234,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         }
     }
 
-    /** What is known of the id's transaction besides its state. */
+    /** Returns the transient state of the id's transaction, creating it if necessary. */
     OpenTransaction open(String id) {
         return open.computeIfAbsent(id, any -> new OpenTransaction(stamps.getAsLong()));
     }
@@ -264,7 +269,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         return Answer.of(refusing(request), error);
     }
 
-    /** Refuses a request when the answer's turn has come. */
+    /** Returns a reply that rejects the request once earlier records are committed. */
     private static Reply<Errors> refusing(TransactionRequest request) {
         return new Reply<>() {
             @Override

@@ -2,11 +2,14 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.CoordinatorEvents;
 
-/** Told of what is measured of transactions. Thread-safe. */
+/** Receives the metrics events of the transaction coordinator. Thread-safe. */
 public interface TransactionEvents extends CoordinatorEvents {
-    /** A transaction was aborted because it was open for longer than its time-out. */
+    /** Called when a transaction is aborted because it timed out. */
     default void timedOut() {}
 
-    /** How old the oldest transaction is that this broker coordinates, from its first record to its end everywhere; 0 without any. */
+    /**
+     * Reports the age of the oldest transaction that this broker coordinates and that has not completed everywhere, or
+     * 0 if there is none.
+     */
     default void oldest(long ageMs) {}
 }

@@ -4,9 +4,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What is written to {@code __transaction_state}: a transactional id as it is now. Immutable.
+ * A record of {@code __transaction_state}, which holds the full state of a transactional id. Immutable.
  *
- * @param state empty when the id is forgotten
+ * @param state empty for a tombstone
  */
 record TransactionRecord(String transactionalId, Optional<TransactionState> state) {
     TransactionRecord {

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records as Kafka lays them out (TransactionLogKey, and TransactionLogValue in version 1), because tools read this topic. Kafka's list of partitions
- * is null; the shards are in tagged fields that its readers skip. docs/internals/on-disk-format.md has the table. Stateless.
+ * Kafka's layout for transaction records (TransactionLogKey, and version 1 of TransactionLogValue), used because tools
+ * read this topic. Kafka's partition list is null; the shards are in tagged fields that its readers skip. See
+ * docs/internals/on-disk-format.md. Stateless.
  */
 final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, RecordLayout<TransactionRecord> {
     private static final short KEY_VERSION = 0;
@@ -27,7 +28,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     private static final int LAST_EPOCH = 1002;
     private static final int DEFERRED_MARKERS = 1003;
 
-    /** {@code transaction.version} of clients whose transactions have an epoch each. */
+    /** The {@code transaction.version} of clients that bump the epoch with every transaction. */
     private static final short EPOCHS = 2;
 
     @Override
@@ -59,7 +60,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         int16(out, state.producerEpoch());
         int32(out, state.timeoutMs());
         out.writeByte(state.status().id());
-        out.writeVarint(0); // no list of partitions
+        out.writeVarint(0); // a null partition list
         out.writeLong(state.updatedMs());
         out.writeLong(state.startedMs());
         writeTags(out, state);
@@ -100,7 +101,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         return 1;
     }
 
-    /** Ascending ids as differences. */
+    /** Writes sorted ids as deltas. */
     private static int idsTag(ByteWriter out, int tag, int[] ids) {
         if (ids.length == 0) {
             return 0;
@@ -181,7 +182,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
                 case OFFSETS -> offsets = ids(field);
                 case LAST_EPOCH -> lastEpoch = int16(field);
                 case DEFERRED_MARKERS -> deferred = deferred(field);
-                default -> {} // of a newer version
+                default -> {} // a tag from a newer version
             }
         }
         return new TransactionState(
@@ -211,7 +212,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     private static int[] ids(ByteReader in) {
         int count = in.readVarint();
         if (count < 0 || count > in.remaining()) {
-            throw new io.braid.protocol.message.MalformedException("list of " + count + " ids");
+            throw new io.braid.protocol.message.MalformedException("invalid id count " + count);
         }
         int[] ids = new int[count];
         int before = 0;
@@ -228,7 +229,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         }
     }
 
-    // ---- Kafka's primitives, highest byte first
+    // ---- Kafka's big-endian primitives
 
     private static void int16(ByteWriter out, int value) {
         out.writeByte(value >>> 8);

@@ -2,8 +2,8 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.CoordinatorRequest;
 
-/** Something asked of one transactional id: by a client, by a participant, or what came of an effect. */
+/** An operation on one transactional id: a request from a client or participant, or the result of a side effect. */
 interface TransactionRequest extends CoordinatorRequest {
-    /** Decides it. May be called again when it asked to, by {@link TransactionTurn#awaitEnd}. */
+    /** Processes the request. Called again later if the request calls {@link TransactionTurn#awaitEnd}. */
     void decide(TransactionTurn turn);
 }

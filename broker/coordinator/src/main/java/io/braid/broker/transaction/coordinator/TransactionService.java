@@ -37,19 +37,22 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everything about the coordination of transactions on one node, put together. {@link #apply} is called by one thread at a time, the rest by any. */
+/**
+ * Wires up the transaction coordinator of one node. Only one thread at a time may call {@link #apply}; all other
+ * methods are thread-safe.
+ */
 public final class TransactionService implements TransactionJoins, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionService.class);
     private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
-    /** A little more than what a join may wait for the transaction before it. */
+    /** Slightly longer than a join may wait for the previous transaction. */
     private static final Duration JOIN_TIMEOUT = Duration.ofMillis(OpenTransaction.PATIENCE_MS + 2000);
 
     /**
-     * What the node gives.
+     * The dependencies that the node provides.
      *
-     * @param held what this broker's shards hold of transactions
-     * @param offsets what this broker's groups hold of transactions
-     * @param logs of the topic's partitions
+     * @param held the transactional state in this broker's shards
+     * @param offsets the transactional offsets in this broker's groups
+     * @param logs returns the log of the transaction state topic
      * @param timer closed with the service
      */
     public record Node(
@@ -106,7 +109,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         peerHandler = new PeerHandler(metadata::image, here, this::joinHere);
     }
 
-    /** What cores have done. */
+    /** Executes the side effects that cores request. */
     private final class ShellEffects implements Effects {
         private final Reply<Order> ending =
                 ParticipantMessages.whenCommitted(order -> messages.tell(order, partitions::submit));
@@ -148,12 +151,12 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         return coordinator;
     }
 
-    /** Answers the requests of other brokers about transactions. */
+    /** Returns the handler for transaction requests from other brokers. */
     public PeerHandler peerHandler() {
         return peerHandler;
     }
 
-    /** Follows an image that the shards have applied. */
+    /** Applies a metadata image that the shards have already applied. */
     public void apply(ClusterImage image) {
         partitions.apply(image);
     }
@@ -207,7 +210,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         return joined;
     }
 
-    /** Measures what there is; the events hear of it a moment later. */
+    /** Asynchronously reports the age of the oldest transaction. */
     public void measure(long nowMs) {
         var unused = partitions
                 .inspectFitting(core -> List.of(core.oldestStartMs()))

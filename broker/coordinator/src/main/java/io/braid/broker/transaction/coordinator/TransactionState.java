@@ -6,17 +6,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A transactional id: its producer, and its latest transaction. Immutable; each change is a method, and a record of the log.
+ * The state of a transactional id: its producer and its latest transaction. Immutable; each transition is a method and
+ * yields one log record.
  *
- * @param producerId whom the id belongs to
- * @param previousProducerId before epochs ran out, -1 when they did not
- * @param nextProducerId follows when the transaction has ended, because epochs run out; else -1
- * @param producerEpoch newest that was given out, or that fences those that were
- * @param lastEpoch the previous epoch if its producer may still recover from a lost response or a timeout; -1 if it was fenced
- * @param timeoutMs after which an open transaction is aborted
- * @param updatedMs of the last change, ms since 1970
- * @param startedMs of the latest transaction, -1 when there was none
- * @param epochs whether each transaction has an epoch of its own (KIP-890)
+ * @param producerId the producer that owns the id
+ * @param previousProducerId the id before the epoch was exhausted, or -1
+ * @param nextProducerId the id to use after this transaction because the epoch is exhausted, or -1
+ * @param producerEpoch the latest epoch that was issued or that fences the issued ones
+ * @param lastEpoch the previous epoch if its producer may still recover from a lost response or a timeout; -1 if it
+ *     was fenced
+ * @param timeoutMs the time after which an open transaction is aborted
+ * @param updatedMs the time of the last change, in epoch milliseconds
+ * @param startedMs the start of the latest transaction, or -1 if there was none
+ * @param epochs whether every transaction bumps the producer epoch (KIP-890)
  * @param deferred outcomes of earlier transactions that shards have not received yet; at most one per shard
  */
 record TransactionState(
@@ -35,7 +37,7 @@ record TransactionState(
     static final long NO_PRODUCER = -1;
     static final short NO_EPOCH = -1;
 
-    /** The last epoch that a client gets: one must be left to fence it with. */
+    /** The highest epoch that a client receives; one more is reserved for fencing. */
     static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
     TransactionState {
@@ -44,7 +46,7 @@ record TransactionState(
         deferred = List.copyOf(deferred);
     }
 
-    /** A new producer in epoch 0. */
+    /** Returns the state of a new producer at epoch 0. */
     static TransactionState created(long producerId, int timeoutMs, long nowMs) {
         return new TransactionState(
                 producerId,
@@ -65,7 +67,7 @@ record TransactionState(
         return producerEpoch >= LAST_EPOCH;
     }
 
-    /** Whether a request of that producer is one that was answered before the latest epoch was given out. */
+    /** Returns whether a request with this id and epoch is a retry of the EndTxn that bumped the epoch. */
     boolean isRetryAfterEnd(long id, short epoch) {
         return epochs
                 && epoch == lastEpoch
@@ -73,7 +75,7 @@ record TransactionState(
                         || (id == previousProducerId && epoch == LAST_EPOCH && producerEpoch == 0));
     }
 
-    /** The id is given to a producer anew, in the next epoch. No transaction is open. */
+    /** Returns the state with a bumped epoch and no open transaction. */
     TransactionState renewed(short formerEpoch, int newTimeoutMs, long nowMs) {
         return new TransactionState(
                 producerId,
@@ -90,7 +92,7 @@ record TransactionState(
                 deferred);
     }
 
-    /** As {@link #renewed}, when there is no next epoch. */
+    /** Like {@link #renewed}, but with a new producer id because the epoch is exhausted. */
     TransactionState rotated(long newProducerId, short formerEpoch, int newTimeoutMs, long nowMs) {
         return new TransactionState(
                 newProducerId,
@@ -107,7 +109,7 @@ record TransactionState(
                 deferred);
     }
 
-    /** More take part; the first ones begin a transaction. */
+    /** Adds participants, which starts a transaction if none is open. */
     TransactionState with(Collection<Participant> more, boolean epochEach, long nowMs) {
         boolean open = status == TransactionStatus.ONGOING;
         return new TransactionState(
@@ -126,10 +128,10 @@ record TransactionState(
     }
 
     /**
-     * The open transaction is to be committed or aborted.
+     * Moves the open transaction to PrepareCommit or PrepareAbort.
      *
-     * @param newEpoch which its end is said in
-     * @param next producer id that follows, or -1
+     * @param newEpoch the epoch of the markers
+     * @param next the next producer id, or -1
      */
     TransactionState ending(
             boolean commit, short newEpoch, short formerEpoch, long next, boolean epochEach, long nowMs) {
@@ -148,7 +150,7 @@ record TransactionState(
                 deferred);
     }
 
-    /** Everybody knows of the end. */
+    /** Moves the transaction to CompleteCommit or CompleteAbort. */
     TransactionState ended(long nowMs) {
         boolean rotates = nextProducerId != NO_PRODUCER;
         return new TransactionState(

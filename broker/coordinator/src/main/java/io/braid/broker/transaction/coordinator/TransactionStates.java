@@ -43,7 +43,7 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
         }
     }
 
-    /** Returns the memory that the id's next state would add; null stands for its removal. */
+    /** Returns the memory that the id's next state would add. A null state represents the id's removal. */
     long growth(String transactionalId, TransactionState next) {
         TransactionState known = byId.get(transactionalId);
         long idBytes = known == null || next == null ? ID_BYTES + 3 * Footprint.of(transactionalId) : 0;
@@ -61,7 +61,9 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
         return Optional.ofNullable(byId.get(transactionalId));
     }
 
-    /** When the oldest transaction that is open or ending began; {@link Long#MAX_VALUE} when there is none. */
+    /**
+     * Returns the start time of the oldest open or completing transaction, or {@link Long#MAX_VALUE} if there is none.
+     */
     long oldestStartMs() {
         long oldest = Long.MAX_VALUE;
         for (TransactionState state : byId.values()) {
@@ -72,7 +74,7 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
         return oldest;
     }
 
-    /** In no order. */
+    /** Visits the ids in no particular order. */
     void forEach(BiConsumer<String, TransactionState> action) {
         byId.forEach(action);
     }

@@ -3,11 +3,11 @@ package io.braid.broker.transaction.coordinator;
 import io.braid.controller.UnknownFormatException;
 import java.util.Optional;
 
-/** Where the latest transaction of a transactional id stands; names and numbers are Kafka's. */
+/** The status of a transactional id's latest transaction. Names and codes are the same as in Kafka. */
 public enum TransactionStatus {
     EMPTY(0, "Empty"),
     ONGOING(1, "Ongoing"),
-    /** The decision is made; participants are being told. */
+    /** The outcome is decided, and markers are being sent to the participants. */
     PREPARE_COMMIT(2, "PrepareCommit"),
     PREPARE_ABORT(3, "PrepareAbort"),
     COMPLETE_COMMIT(4, "CompleteCommit"),
@@ -33,7 +33,7 @@ public enum TransactionStatus {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }
 
-    /** Whether commit or abort is decided, and which. */
+    /** Returns whether the decided outcome is a commit. */
     boolean commits() {
         return this == PREPARE_COMMIT || this == COMPLETE_COMMIT;
     }

@@ -12,8 +12,8 @@ import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One decision of a core in the making. A state that is {@link #write written} is applied at once, so that later steps of the same turn see it. Owned by
- * the core's thread and used once.
+ * The inputs and outputs of one decision of a core. {@link #write} applies a state immediately, so that later steps of
+ * the same decision see it. Owned by the core's thread and used once.
  */
 final class TransactionTurn {
     private final TransactionCore core;
@@ -28,7 +28,7 @@ final class TransactionTurn {
         this.nowMs = nowMs;
     }
 
-    /** Milliseconds since 1970; never goes back from one turn of a core to the next. */
+    /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
     long nowMs() {
         return nowMs;
     }
@@ -45,7 +45,7 @@ final class TransactionTurn {
         return core.state().get(transactionalId);
     }
 
-    /** The stamp of the transaction that is open or ending. */
+    /** Returns the stamp of the open or completing transaction. */
     long stamp(String transactionalId) {
         return core.open(transactionalId).stamp();
     }
@@ -61,12 +61,12 @@ final class TransactionTurn {
         return states.memory().admits(transactionalId, user, states.growth(transactionalId, next), growth, nowMs);
     }
 
-    /** Changes the state, and has it appended. */
+    /** Applies the state and queues it for the log. */
     void write(String transactionalId, TransactionState state) {
         write(new TransactionRecord(transactionalId, Optional.of(state)));
     }
 
-    /** Forgets the id. */
+    /** Writes a tombstone for the id. */
     void remove(String transactionalId) {
         write(new TransactionRecord(transactionalId, Optional.empty()));
     }
@@ -76,32 +76,34 @@ final class TransactionTurn {
         core.state().apply(record);
     }
 
-    /** Has the answer sent when all that was written so far is committed. */
+    /** Queues a response, to be sent once all records written so far are committed. */
     <R> void answer(Reply<R> to, R answer) {
         answers.add(Answer.of(to, answer));
     }
 
-    /** Has the whole request answered with an error, as {@link #answer}. */
+    /** Like {@link #answer}, but fails the entire request with an error. */
     <R> void fail(Reply<R> to, Errors error) {
         answers.add(Answer.failure(to, error));
     }
 
-    /** Decides the request again when the transaction that is ending has ended; refuses it with CONCURRENT_TRANSACTIONS if that takes long. */
+    /**
+     * Processes the request again after the current transaction has completed, or rejects it with
+     * CONCURRENT_TRANSACTIONS on timeout.
+     */
     void awaitEnd(TransactionRequest request) {
         core.open(request.key()).await(request, nowMs);
     }
 
-    /** Goes on with the request that {@code then} makes of a new producer id. */
+    /** Allocates a producer id and continues with the request that {@code then} builds from it. */
     void withProducerId(LongFunction<TransactionRequest> then) {
         answer(core.effects().producerId(), then);
     }
 
-    /** The open transaction ends as its state says: its participants are told, or there are none and all is done. */
+    /** Sends the decided outcome to the participants, or completes the transaction immediately if there are none. */
     void end(String transactionalId) {
         core.end(this, transactionalId);
     }
 
-    /** Participants have answered to an end. */
     void answered(ParticipantsAnswered answers) {
         core.answered(this, answers);
     }

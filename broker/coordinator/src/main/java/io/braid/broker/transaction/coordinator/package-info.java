@@ -1,9 +1,11 @@
 /**
- * The coordinator of transactions: which producer has a transactional id, and what becomes of its transactions.
+ * The transaction coordinator, which assigns transactional ids to producers and decides the outcome of their
+ * transactions.
  *
- * <p>{@link io.braid.broker.transaction.coordinator.TransactionCore} is the pure part, one for each partition of {@code __transaction_state}. A
- * {@link io.braid.broker.transaction.coordinator.TransactionRequest} is decided in a {@link
- * io.braid.broker.transaction.coordinator.TransactionTurn}. What takes part in a transaction is remembered by shard.
+ * <p>{@link io.braid.broker.transaction.coordinator.TransactionCore} is the pure state machine, one per partition of
+ * {@code __transaction_state}. It processes each {@link io.braid.broker.transaction.coordinator.TransactionRequest}
+ * with a {@link io.braid.broker.transaction.coordinator.TransactionTurn}. Participants are tracked per shard, not per
+ * partition.
  *
  * <p>Read {@code TransactionState} first, then {@code TransactionCore}.
  */

@@ -29,7 +29,7 @@ class VisibleGroupsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 13, 23, 1000})
-    void pagesAreThoseOfAClusterWithoutTheHiddenGroups(int everyNth) {
+    void paginationDoesNotRevealHiddenGroups(int everyNth) {
         Predicate<String> visible = id -> Integer.parseInt(id) % everyNth == 0;
         List<String> expected = ALL.stream().filter(visible).toList();
 

@@ -16,7 +16,7 @@ class PartitionRangesTest {
     private final Random random = new Random(848);
 
     @Test
-    void rangesThatTouchBecomeOne() {
+    void adjacentRangesAreMerged() {
         PartitionRanges ranges = PartitionRanges.ofPartitions(3, 1, 2, 7, 2);
 
         assertEquals("1-3,7", ranges.toString());
@@ -47,7 +47,7 @@ class PartitionRangesTest {
     }
 
     @Test
-    void whatDoesNotChangeStaysTheSameObject() {
+    void unchangedSetKeepsItsIdentity() {
         PartitionRanges ranges = PartitionRanges.of(0, 10);
 
         assertSame(ranges, ranges.minus(PartitionRanges.of(20, 30)));
@@ -56,7 +56,7 @@ class PartitionRangesTest {
     }
 
     @Test
-    void negativeNumbersAndTheOneWithoutSuccessorAreRefused() {
+    void negativeAndMaximumPartitionNumbersAreRejected() {
         assertThrows(IllegalArgumentException.class, () -> PartitionRanges.ofPartitions(-1));
         assertThrows(IllegalArgumentException.class, () -> PartitionRanges.ofPartitions(Integer.MAX_VALUE));
     }

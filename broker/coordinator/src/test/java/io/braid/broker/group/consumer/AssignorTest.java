@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What KIP-848 asks of the assignors on the server, over random groups. */
+/** Tests the requirements of KIP-848 for server-side assignors on random groups. */
 class AssignorTest {
 
     private final Random random = new Random(7);
@@ -42,7 +42,7 @@ class AssignorTest {
     }
 
     @Test
-    void uniformIsWithinOneWhereAllSubscribeToTheSame() {
+    void uniformIsWithinOneForIdenticalSubscriptions() {
         Assignor assignor = Assignor.named("uniform").orElseThrow();
         for (int group = 0; group < 100; group++) {
             begin(1 + random.nextInt(5), 30);
@@ -84,7 +84,7 @@ class AssignorTest {
     }
 
     @Test
-    void uniformMovesOnlyWhatTheJoinerNeedsOrTheLeaverHad() {
+    void uniformMovesMinimumOnJoinAndLeave() {
         Assignor assignor = Assignor.named("uniform").orElseThrow();
         begin(0, 0);
         counts.put(new Uuid(0, 1), 1_000);
@@ -99,7 +99,7 @@ class AssignorTest {
         assertEquals(150, assign(assignor), "a tenth moves to the tenth member");
 
         subscriptions.remove("m4");
-        assertEquals(0, assign(assignor) - 150, "what the leaver had moves and nothing else");
+        assertEquals(0, assign(assignor) - 150, "only the partitions of the departed member move");
         assertEquals(0, assign(assignor), "nothing changed, nothing moves");
     }
 
@@ -131,12 +131,12 @@ class AssignorTest {
                 assertEquals(1, set.get(orders).rangeCount());
             }
         }
-        assertEquals("0-2", assigned.get("m3").get(orders).toString(), "the first member keeps the first run");
+        assertEquals("0-2", assigned.get("m3").get(orders).toString(), "the first member keeps the first range");
         assertTrue(spread() <= 2);
     }
 
     @Test
-    void hundredThousandPartitionsCostRanges() {
+    void hundredThousandPartitionsAreStoredAsFewRanges() {
         Assignor assignor = Assignor.named("uniform").orElseThrow();
         counts.put(new Uuid(0, 1), 100_000);
         for (int i = 0; i < 50; i++) {
@@ -158,7 +158,7 @@ class AssignorTest {
         }
     }
 
-    /** A join, a leave, another subscription or a topic that grows or goes. */
+    /** Applies a join, a leave, a subscription change, or a topic expansion or deletion. */
     private void change(int step) {
         Set<Uuid> some = new HashSet<>();
         counts.keySet().forEach(t -> {
@@ -187,7 +187,7 @@ class AssignorTest {
         }
     }
 
-    /** Assigns and returns how many partitions have another owner than before. */
+    /** Assigns and returns the number of partitions that changed owner. */
     private int assign(Assignor assignor) {
         List<Candidate> members = new ArrayList<>();
         subscriptions.forEach((id, topics) ->

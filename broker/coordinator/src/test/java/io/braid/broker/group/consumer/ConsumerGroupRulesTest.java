@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of KIP-848, one by one. */
+/** Tests the rules of KIP-848. */
 class ConsumerGroupRulesTest {
 
     private GroupHarness h = GroupHarness.thatAssignsAtOnce();
@@ -48,7 +48,7 @@ class ConsumerGroupRulesTest {
                 Arguments.of("no member id", join("", "orders"), Errors.INVALID_REQUEST),
                 Arguments.of("empty instance id", join("a", "orders").setInstanceId(""), Errors.INVALID_REQUEST),
                 Arguments.of("empty rack", join("a", "orders").setRackId(""), Errors.INVALID_REQUEST),
-                Arguments.of("no time-out", join("a", "orders").setRebalanceTimeoutMs(-1), Errors.INVALID_REQUEST),
+                Arguments.of("no rebalance timeout", join("a", "orders").setRebalanceTimeoutMs(-1), Errors.INVALID_REQUEST),
                 Arguments.of("no partitions", join("a", "orders").setTopicPartitions(null), Errors.INVALID_REQUEST),
                 Arguments.of("no topics", join("a").setSubscribedTopicNames(null), Errors.INVALID_REQUEST),
                 Arguments.of("epoch -3", beat("a", -3), Errors.INVALID_REQUEST),
@@ -65,14 +65,14 @@ class ConsumerGroupRulesTest {
 
     @ParameterizedTest(name = "{0}: {2}")
     @MethodSource("invalidRequests")
-    void anInvalidRequestIsRefusedAndLeavesNothing(
+    void invalidRequestIsRejectedWithoutCreatingState(
             String what, ConsumerGroupHeartbeatRequestData request, Errors error) {
         assertEquals(error, Errors.forCode(h.heartbeat(request).errorCode()), what);
         assertEquals(List.of(), h.log);
     }
 
     @Test
-    void versionZeroMayLeaveTheMemberIdToTheBroker() {
+    void brokerGeneratesMemberIdInVersionZero() {
         ConsumerGroupHeartbeatResponseData joined = h.heartbeat(join("", "orders"), (short) 0);
 
         assertEquals(Errors.NONE.code(), joined.errorCode());
@@ -82,29 +82,29 @@ class ConsumerGroupRulesTest {
     // ---- joining and reconciliation
 
     @Test
-    void theFirstMemberGetsEverythingAtOnce() {
+    void firstMemberReceivesAllPartitionsImmediately() {
         ConsumerGroupHeartbeatResponseData joined = h.heartbeat(join("a", "orders"));
 
         assertEquals("a", joined.memberId());
-        assertEquals(2, joined.memberEpoch(), "epoch 1 is that of the empty group");
+        assertEquals(2, joined.memberEpoch(), "epoch 1 belongs to the empty group");
         assertEquals(5_000, joined.heartbeatIntervalMs());
         assertEquals("0-5", given(joined).get(orders).toString());
         assertEquals("Stable", h.group().stateName());
     }
 
     @Test
-    void aPartitionIsGivenOnlyOnceItsOwnerSaysItGaveItUp() {
+    void partitionIsReassignedOnlyAfterRevocationIsAcknowledged() {
         h.heartbeat(join("a", "orders"));
         ConsumerGroupHeartbeatResponseData b = h.heartbeat(join("b", "orders"));
         assertEquals(3, b.memberEpoch());
         assertTrue(given(b).isEmpty());
-        assertEquals(500, b.heartbeatIntervalMs(), "who waits asks sooner");
+        assertEquals(500, b.heartbeatIntervalMs(), "a waiting member has a shorter interval");
 
         ConsumerGroupHeartbeatResponseData a = h.heartbeat(beat("a", 2));
         assertEquals(2, a.memberEpoch(), "a member that revokes stays in its epoch");
         assertEquals("0-2", given(a).get(orders).toString());
         assertNull(given(h.heartbeat(beat("b", 3))), "not yet");
-        assertNull(given(h.heartbeat(beat("a", 2))), "a says nothing of what it has");
+        assertNull(given(h.heartbeat(beat("a", 2))), "a does not report its owned partitions");
         assertEquals("Reconciling", h.group().stateName());
 
         a = h.heartbeat(owns("a", 2, given(a)));
@@ -114,19 +114,19 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void whatChangesSoonAfterAnAssignmentIsInTheNextOne() {
+    void changesWithinAssignmentIntervalShareNextAssignment() {
         h = new GroupHarness(ConsumerGroupConfig.DEFAULT);
         orders = h.createTopic("orders", 6);
         assertEquals("0-5", given(h.heartbeat(join("a", "orders"))).get(orders).toString());
         h.pass(400);
-        assertEquals(2, h.heartbeat(join("b", "orders")).memberEpoch(), "the assignment that there is");
+        assertEquals(2, h.heartbeat(join("b", "orders")).memberEpoch(), "the existing assignment");
         h.pass(400);
-        assertEquals(500, h.heartbeat(join("c", "orders")).heartbeatIntervalMs(), "who waits asks sooner");
+        assertEquals(500, h.heartbeat(join("c", "orders")).heartbeatIntervalMs(), "a waiting member has a shorter interval");
         assertEquals(2, h.group().assignmentEpoch());
         assertNull(given(h.heartbeat(beat("a", 2))));
 
         h.pass(200);
-        assertEquals(4, h.group().assignmentEpoch(), "one assignment for both, without anybody asking");
+        assertEquals(4, h.group().assignmentEpoch(), "one assignment covers both joins and needs no heartbeat");
         assertEquals("0-1", given(h.heartbeat(beat("a", 2))).get(orders).toString());
         h.pass(1_000);
         h.heartbeat(beat("b", -1));
@@ -134,7 +134,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void theFirstMemberOfAnEmptyGroupWaitsForNobody() {
+    void firstMemberOfEmptyGroupSkipsAssignmentInterval() {
         h = new GroupHarness(ConsumerGroupConfig.DEFAULT);
         orders = h.createTopic("orders", 6);
         h.heartbeat(join("a", "orders"));
@@ -143,7 +143,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aHeartbeatThatSaysAndHearsNothingNewWritesNothing() {
+    void unchangedHeartbeatWritesNothing() {
         h.heartbeat(join("a", "orders"));
         int records = h.log.size();
 
@@ -154,7 +154,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aFullHeartbeatIsAnsweredWithTheAssignment() {
+    void fullHeartbeatReturnsAssignment() {
         PartitionSet all = given(h.heartbeat(join("a", "orders")));
 
         ConsumerGroupHeartbeatResponseData full =
@@ -166,7 +166,7 @@ class ConsumerGroupRulesTest {
     // ---- fencing
 
     @Test
-    void anotherEpochIsFencedUnlessTheAnswerWithTheNewOneWasLost() {
+    void wrongEpochIsFencedUnlessResponseWasLost() {
         PartitionSet all = given(h.heartbeat(join("a", "orders")));
         assertError(Errors.FENCED_MEMBER_EPOCH, beat("a", 3));
         assertError(Errors.UNKNOWN_MEMBER_ID, beat("nobody", 2));
@@ -183,14 +183,14 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aFencedMemberMayJoinAnewWithItsId() {
+    void fencedMemberCanRejoinWithItsId() {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
-        h.heartbeat(beat("a", 2)); // has to revoke
+        h.heartbeat(beat("a", 2)); // must revoke
 
         ConsumerGroupHeartbeatResponseData again = h.heartbeat(join("a", "orders"));
 
-        assertEquals(3, again.memberEpoch(), "who joins has nothing: what it had is released");
+        assertEquals(3, again.memberEpoch(), "rejoining releases the member's partitions");
         assertEquals("0-2", given(again).get(orders).toString());
         assertEquals(3, h.group().epoch());
     }
@@ -211,11 +211,11 @@ class ConsumerGroupRulesTest {
         assertEquals(Errors.UNKNOWN_MEMBER_ID, g.checkFetch("b", 2, h.nowMs));
         assertEquals(Errors.NONE, g.checkFetch(null, -1, h.nowMs));
         h.heartbeat(beat("a", -1));
-        assertEquals(Errors.NONE, g.checkCommit("", null, -1, v9, h.nowMs), "nobody manages the group");
+        assertEquals(Errors.NONE, g.checkCommit("", null, -1, v9, h.nowMs), "the group is empty");
     }
 
     @Test
-    void aCommitOfAnEarlierEpochIsTakenForPartitionsHeldSince_KIP1251() {
+    void staleEpochCanCommitContinuouslyOwnedPartitions_KIP1251() {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
         PartitionSet kept = given(h.heartbeat(beat("a", 2)));
@@ -225,24 +225,24 @@ class ConsumerGroupRulesTest {
         ServerAssignedGroup g = h.group();
 
         assertEquals(Errors.STALE_MEMBER_EPOCH, g.checkCommit("a", null, 2, (short) 9, h.nowMs));
-        assertTrue(g.mayCommitSince("a", 2, orders, 0), "had before and since");
-        assertFalse(g.mayCommitSince("a", 2, orders, 3), "given up");
-        assertFalse(g.mayCommitSince("a", 1, orders, 0), "not had yet");
-        assertFalse(g.mayCommitSince("a", 9, orders, 0), "an epoch to come");
-        assertFalse(g.mayCommitSince("b", 2, orders, 3), "somebody else's then");
+        assertTrue(g.mayCommitSince("a", 2, orders, 0), "owned continuously");
+        assertFalse(g.mayCommitSince("a", 2, orders, 3), "revoked");
+        assertFalse(g.mayCommitSince("a", 1, orders, 0), "not owned yet");
+        assertFalse(g.mayCommitSince("a", 9, orders, 0), "future epoch");
+        assertFalse(g.mayCommitSince("b", 2, orders, 3), "owned by another member at that epoch");
         assertFalse(g.mayCommitSince("c", 2, orders, 0), "nobody");
 
         h.heartbeat(beat("b", -1));
         h.heartbeat(beat("a", 3));
         h.heartbeat(beat("a", 4));
         assertTrue(g.mayCommitSince("a", 2, orders, 1));
-        assertFalse(g.mayCommitSince("a", 3, orders, 3), "had twice, but not in between");
+        assertFalse(g.mayCommitSince("a", 3, orders, 3), "ownership was interrupted");
     }
 
-    // ---- time-outs and leaving
+    // ---- timeouts and leaving
 
     @Test
-    void aSilentMemberIsTakenOutWhenItsSessionEnds() {
+    void memberIsRemovedOnSessionTimeout() {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
         h.pass(40_000);
@@ -258,11 +258,11 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aMemberThatDoesNotRevokeInTimeIsTakenOut() {
+    void memberThatDoesNotRevokeInTimeIsRemoved() {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
         for (int i = 0; i < 7; i++) {
-            h.heartbeat(beat("a", 2)); // revoke 3-5: for 30 s it does not
+            h.heartbeat(beat("a", 2)); // must revoke 3-5, but does not for 30 s
             h.heartbeat(beat("b", h.group().member("b").epoch()));
             h.pass(5_000);
         }
@@ -273,7 +273,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aMemberThatLeavesIsGoneAndTheEmptyGroupRemains() {
+    void emptyGroupRemainsAfterLastMemberLeaves() {
         h.heartbeat(join("a", "orders"));
 
         ConsumerGroupHeartbeatResponseData left = h.heartbeat(beat("a", -1));
@@ -293,7 +293,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aGroupTakesNoMoreMembersThanItsLimit() {
+    void groupSizeIsLimited() {
         h = new GroupHarness(new ConsumerGroupConfig(
                 45_000,
                 5_000,
@@ -312,7 +312,7 @@ class ConsumerGroupRulesTest {
     // ---- static members (KIP-345)
 
     @Test
-    void aStaticMemberComesBackToWhatItHad() {
+    void staticMemberKeepsAssignmentOnRejoin() {
         h.heartbeat(join("a", "orders").setInstanceId("i"));
         h.heartbeat(join("b", "orders"));
         PartitionSet kept = given(h.heartbeat(beat("a", 2)));
@@ -327,7 +327,7 @@ class ConsumerGroupRulesTest {
                 h.heartbeat(join("a2", "orders").setInstanceId("i"));
 
         assertEquals(kept, given(back));
-        assertEquals(epoch, h.group().epoch(), "nobody else notices");
+        assertEquals(epoch, h.group().epoch(), "no rebalance");
         assertNull(h.group().member("a"));
         assertError(Errors.FENCED_INSTANCE_ID, beat("a", 3).setInstanceId("i"));
         assertError(Errors.UNKNOWN_MEMBER_ID, beat("a", 3));
@@ -335,12 +335,12 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void aStaticMemberThatDoesNotComeBackIsTakenOut() {
+    void staticMemberThatDoesNotReturnIsRemoved() {
         h.heartbeat(join("a", "orders").setInstanceId("i"));
         h.heartbeat(join("b", "orders"));
         h.heartbeat(beat("a", 2));
         h.heartbeat(beat("a", -2).setInstanceId("i"));
-        assertEquals("3-5", given(h.heartbeat(beat("b", 3))).get(orders).toString(), "what it was revoking is free");
+        assertEquals("3-5", given(h.heartbeat(beat("b", 3))).get(orders).toString(), "the partitions that it was revoking are free");
 
         h.pass(30_000);
         h.heartbeat(beat("b", 3));
@@ -352,12 +352,12 @@ class ConsumerGroupRulesTest {
     // ---- topics
 
     @Test
-    void topicsThatComeGrowAndGoGiveANewEpoch() {
+    void topicCreationExpansionAndDeletionBumpEpoch() {
         h.heartbeat(join("a", "later", "orders"));
         assertEquals(2, h.group().epoch());
         h.createTopic("other", 3);
         h.heartbeat(beat("a", 2));
-        assertEquals(2, h.group().epoch(), "nobody asked for that topic");
+        assertEquals(2, h.group().epoch(), "no member subscribes to that topic");
 
         Uuid later = h.createTopic("later", 2);
         assertEquals("0-1", given(h.heartbeat(beat("a", 2))).get(later).toString());
@@ -372,7 +372,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void anotherSubscriptionGivesANewEpochAndMovesPartitions() {
+    void subscriptionChangeBumpsEpochAndMovesPartitions() {
         Uuid other = h.createTopic("other", 2);
         h.heartbeat(join("a", "orders"));
 
@@ -385,7 +385,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void theAssignorMostMembersAskForIsUsed() {
+    void mostRequestedAssignorIsUsed() {
         h.heartbeat(join("a", "orders").setServerAssignor("range"));
         assertEquals("range", h.group().assignor());
         h.heartbeat(join("b", "orders").setServerAssignor("uniform"));
@@ -393,13 +393,13 @@ class ConsumerGroupRulesTest {
         assertEquals("uniform", h.group().assignor());
         int epoch = h.group().epoch();
         h.heartbeat(beat("b", h.group().member("b").epoch()).setServerAssignor("range"));
-        assertEquals(epoch + 1, h.group().epoch(), "another assignor, another assignment");
+        assertEquals(epoch + 1, h.group().epoch(), "an assignor change causes a new assignment");
     }
 
-    // ---- expressions
+    // ---- regular expressions
 
     @Test
-    void anExpressionFollowsTheTopics() {
+    void regexSubscriptionTracksTopicChanges() {
         h.defer = true;
         ConsumerGroupHeartbeatResponseData joined = h.heartbeat(join("a").setSubscribedTopicRegex("ord.*|new-[ab]"));
         assertTrue(given(joined).isEmpty());
@@ -425,7 +425,7 @@ class ConsumerGroupRulesTest {
         assertEquals(List.of(orders), List.copyOf(given(less).topics()));
 
         h.heartbeat(beat("a", -1));
-        assertNull(h.group().regexTopics("ord.*|new-[ab]"), "an expression nobody uses is forgotten");
+        assertNull(h.group().regexTopics("ord.*|new-[ab]"), "an unused expression is removed");
     }
 
     @Test
@@ -451,7 +451,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void anExpressionStandsForWhatEachMayDescribe() {
+    void regexMatchesOnlyTopicsThatEachMemberMayDescribe() {
         Uuid secret = h.createTopic("orders-secret", 4);
         Set<String> ofClerk = new HashSet<>(Set.of("orders"));
         TopicAccess clerk = new TopicAccess("User:clerk", ofClerk::contains);
@@ -461,7 +461,7 @@ class ConsumerGroupRulesTest {
                 .memberEpoch();
         ConsumerGroupHeartbeatResponseData alone = h.heartbeat(beat("a", a), clerk);
         assertEquals(Set.of(orders), topics(given(alone)));
-        assertEquals(List.of("orders"), h.group().regexTopics("orders.*"), "the others are nobody's");
+        assertEquals(List.of("orders"), h.group().regexTopics("orders.*"), "no member may describe the other topics");
 
         h.heartbeat(join("b").setSubscribedTopicRegex("orders.*"), chief);
         for (int beats = 0; beats < 4; beats++) {
@@ -469,11 +469,11 @@ class ConsumerGroupRulesTest {
             turn("b", chief);
         }
         assertEquals(Set.of(orders), topics(has("a")));
-        assertEquals("0-3", has("b").get(secret).toString(), "all of what the other may not have");
+        assertEquals("0-3", has("b").get(secret).toString(), "all partitions of the topic that a may not describe");
 
         h.restart();
         turn("a", clerk);
-        assertEquals(List.of("orders", "orders-secret"), h.group().regexTopics("orders.*"), "b may still have it");
+        assertEquals(List.of("orders", "orders-secret"), h.group().regexTopics("orders.*"), "b may still own it");
         turn("b", chief);
         turn("a", clerk);
         assertEquals(Set.of(orders), topics(has("a")));
@@ -488,7 +488,7 @@ class ConsumerGroupRulesTest {
         assertEquals(Set.of(orders, secret), topics(has("a")));
     }
 
-    /** A member says what it has, and hears what it is to have. */
+    /** Sends a heartbeat that acknowledges the member's current assignment. */
     private void turn(String memberId, TopicAccess access) {
         Member member = h.group().member(memberId);
         h.heartbeat(owns(memberId, member.epoch(), member.assigned()), access);
@@ -502,10 +502,10 @@ class ConsumerGroupRulesTest {
         return h.group().member(memberId).assigned();
     }
 
-    // ---- assigning on another thread
+    // ---- background assignment
 
     @Test
-    void whoJoinsWhileAnAssignmentIsMadeWaitsInTheEpochBefore() {
+    void memberJoiningDuringAssignmentWaitsInPreviousEpoch() {
         h = slow();
         orders = h.createTopic("orders", 6);
         ConsumerGroupHeartbeatResponseData a = h.heartbeat(join("a", "orders"));
@@ -515,7 +515,7 @@ class ConsumerGroupRulesTest {
         assertEquals(1, h.computations.size(), "one at a time");
 
         h.decide(h.computations.poll().compute());
-        assertEquals(1, h.computations.size(), "b came too late for the first");
+        assertEquals(1, h.computations.size(), "b joined too late for the first assignment");
         h.compute();
 
         assertEquals(3, h.group().assignmentEpoch());
@@ -525,17 +525,17 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void targetsOfMembersThatLeftOrWereReplacedMeanwhileFollowThem() {
+    void assignmentAdaptsToMembersThatLeftOrWereReplaced() {
         h = slow();
         orders = h.createTopic("orders", 6);
         h.heartbeat(join("a", "orders").setInstanceId("i"));
         h.heartbeat(join("b", "orders"));
         h.heartbeat(beat("a", -2).setInstanceId("i"));
-        h.decide(h.computations.poll().compute()); // that of a alone
+        h.decide(h.computations.poll().compute()); // the assignment for a alone
         h.heartbeat(join("a2", "orders").setInstanceId("i"));
         h.heartbeat(beat("b", -1));
 
-        h.decide(h.computations.poll().compute()); // that of a and b
+        h.decide(h.computations.poll().compute()); // the assignment for a and b
 
         assertEquals("0-2", h.group().target("a2").get(orders).toString());
         assertTrue(h.group().target("b").isEmpty());
@@ -545,7 +545,7 @@ class ConsumerGroupRulesTest {
     }
 
     @Test
-    void anAssignmentForAGroupThatIsGoneIsDropped() {
+    void assignmentForDeletedGroupIsDiscarded() {
         h = slow();
         h.createTopic("orders", 6);
         h.heartbeat(join("a", "orders"));
@@ -558,7 +558,7 @@ class ConsumerGroupRulesTest {
         assertEquals(records, h.log.size());
         h.heartbeat(beat("a", 1));
         h.compute();
-        assertEquals(2, h.group().assignmentEpoch(), "the next heartbeat starts it anew");
+        assertEquals(2, h.group().assignmentEpoch(), "the next heartbeat restarts the assignment");
     }
 
     // ---- restart and describe

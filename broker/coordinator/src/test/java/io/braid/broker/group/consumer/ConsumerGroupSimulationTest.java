@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients that join, leave, fall silent, lose answers, revoke late and change their minds, a broker that restarts, topics
- * that come, grow and go: all from a seed. After every step: no partition is held twice, no client has what it does not
- * hold, epochs do not go back. At the end all settle on an assignment that leaves nothing out.
+ * A seeded simulation of clients that join, leave, crash, lose responses, revoke late and change subscriptions, with
+ * broker restarts and topic changes. After every step: no partition has two owners, no client consumes a partition that
+ * the coordinator has released, and epochs never decrease. At the end, the group converges on a complete assignment.
  */
 class ConsumerGroupSimulationTest {
 
@@ -36,7 +36,7 @@ class ConsumerGroupSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
-    void noPartitionIsHeldTwiceWhateverHappens(int block) {
+    void noPartitionEverHasTwoOwners(int block) {
         for (int seed = block * 40; seed < block * 40 + 40; seed++) {
             try {
                 run(seed);
@@ -74,7 +74,7 @@ class ConsumerGroupSimulationTest {
             case 0 -> join();
             case 1 -> {
                 if (!clients.isEmpty() && random.nextInt(3) == 0) {
-                    clients.remove(random.nextInt(clients.size())); // dies without a word
+                    clients.remove(random.nextInt(clients.size())); // crashes without leaving
                 }
             }
             case 2 -> {
@@ -96,7 +96,7 @@ class ConsumerGroupSimulationTest {
                 }
             }
             case 6 -> {
-                // All heartbeat on time; whoever is silent for long is taken out.
+                // Live clients heartbeat on time, so only crashed ones expire.
                 for (int i = 0; i < random.nextInt(12); i++) {
                     h.pass(5_000);
                     check();
@@ -174,7 +174,7 @@ class ConsumerGroupSimulationTest {
                 owned = owned.plus(mine);
                 boolean wants =
                         client.topics.contains(topic.name()) || topic.name().matches(client.regex);
-                assertTrue(mine.isEmpty() || wants, "nobody asked for it");
+                assertTrue(mine.isEmpty() || wants, "assigned without a subscription");
                 subscribed |= wants;
             }
             assertEquals(
@@ -189,21 +189,21 @@ class ConsumerGroupSimulationTest {
         if (group == null) {
             return;
         }
-        assertTrue(group.epoch() >= groupEpoch && group.assignmentEpoch() >= assignmentEpoch, "epochs go back");
-        assertTrue(group.assignmentEpoch() <= group.epoch(), "targets from the future");
+        assertTrue(group.epoch() >= groupEpoch && group.assignmentEpoch() >= assignmentEpoch, "epochs decreased");
+        assertTrue(group.assignmentEpoch() <= group.epoch(), "assignment epoch exceeds group epoch");
         groupEpoch = group.epoch();
         assignmentEpoch = group.assignmentEpoch();
         PartitionSet held = PartitionSet.EMPTY;
         for (Member member : group.members()) {
             PartitionSet mine = member.assigned().plus(member.pendingRevocation());
-            assertFalse(held.intersects(mine), () -> "held twice: " + group.members());
+            assertFalse(held.intersects(mine), () -> "owned twice: " + group.members());
             held = held.plus(mine);
             Integer before = memberEpochs.put(member.memberId(), member.epoch());
             assertTrue(
                     before == null || member.epoch() >= before || member.epoch() == Member.LEFT_TO_RETURN,
-                    "member epoch goes back");
+                    "member epoch decreased");
         }
-        assertTrue(group.free(held).isEmpty(), "what is held is not free");
+        assertTrue(group.free(held).isEmpty(), "owned partitions must not be free");
         for (Client client : clients) {
             Member member = group.member(client.id);
             if (member != null && client.epoch > 0) {
@@ -212,7 +212,7 @@ class ConsumerGroupSimulationTest {
         }
     }
 
-    /** A consumer: takes its time to revoke, and says what it has only when that changed. */
+    /** A consumer that revokes slowly and reports its owned partitions only when they change. */
     private final class Client {
         String id;
         final String instance;
@@ -245,7 +245,7 @@ class ConsumerGroupSimulationTest {
             changed = true;
         }
 
-        /** One beat of its life, perhaps with an answer that is lost or a revocation that takes longer. */
+        /** Sends one heartbeat, possibly losing the response or delaying a revocation. */
         void live() {
             if (!owned.equals(target)) {
                 if (random.nextInt(4) == 0) {

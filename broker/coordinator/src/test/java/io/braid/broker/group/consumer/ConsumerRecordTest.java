@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes of docs/internals/on-disk-format.md, after version and, in the key, type and group id. */
+/** Tests the bytes after the version and, in keys, after the type and group id against docs/internals/on-disk-format.md. */
 class ConsumerRecordTest {
     private static final PartitionSet SET =
             PartitionSet.of(new Uuid(1, 2), PartitionRanges.of(0, 3).plus(PartitionRanges.of(300, 301)));
@@ -72,7 +72,7 @@ class ConsumerRecordTest {
 
     @ParameterizedTest
     @MethodSource("records")
-    void bytesAreWhatTheyWere(ConsumerRecord record, String key, String value) {
+    void encodingIsStable(ConsumerRecord record, String key, String value) {
         ByteWriter keyOut = new ByteWriter();
         record.writeKey(keyOut);
         ByteWriter valueOut = new ByteWriter();
@@ -86,7 +86,7 @@ class ConsumerRecordTest {
     }
 
     @Test
-    void bytesThatAreNoRecordAreRefused() {
+    void invalidBytesAreRejected() {
         assertThrows(MalformedException.class, () -> ConsumerRecord.read((byte) 22, "g", reader(""), reader("00")));
         assertThrows(MalformedException.class, () -> ConsumerRecord.read((byte) 19, "g", reader("016d"), reader("01")));
         String twice = "02" + SET_BYTES.substring(2) + SET_BYTES.substring(2) + "00";

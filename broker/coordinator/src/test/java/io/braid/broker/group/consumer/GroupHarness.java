@@ -42,7 +42,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A core with groups of the consumer protocol, its log, its clock and its metadata, all in memory. */
+/** Drives a core with consumer groups, using an in-memory log, clock and metadata. */
 public final class GroupHarness {
     public static final String GROUP = "g";
     private static final Placement PLACEMENT = new Placement(0, 0, 0, 1, 1);
@@ -61,7 +61,7 @@ public final class GroupHarness {
     private long ids;
     private int compactedFrom = -1;
 
-    /** With the default settings, but for the time between two assignments. */
+    /** Creates a harness with the default settings but no assignment interval. */
     public static GroupHarness thatAssignsAtOnce() {
         ConsumerGroupConfig usual = ConsumerGroupConfig.DEFAULT;
         return new GroupHarness(new ConsumerGroupConfig(
@@ -91,18 +91,18 @@ public final class GroupHarness {
                 protocol.heartbeat(turn, request, new RequestInfo("client", "/127.0.0.1", version), reply));
     }
 
-    /** From a client that may not know of every topic. */
+    /** Sends a heartbeat from a client with restricted topic access. */
     ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request, TopicAccess access) {
         RequestInfo from = new RequestInfo("client", "/127.0.0.1", (short) 1, access);
         return call((turn, reply) -> protocol.heartbeat(turn, request, from, reply));
     }
 
-    /** Decides, appends, computes unless deferred, answers. */
+    /** Processes a request, appends its records, runs computations unless deferred, and returns the response. */
     public <R> R call(BiConsumer<Turn, Reply<R>> request) {
         return call(request, 0);
     }
 
-    /** As {@link #call}, for a request whose answer may take a moment of the clock. */
+    /** Like {@link #call}, for a response that may require a short clock advance. */
     public <R> R callLater(BiConsumer<Turn, Reply<R>> request) {
         return call(request, 10);
     }
@@ -117,7 +117,7 @@ public final class GroupHarness {
         return answers.get(0);
     }
 
-    /** As {@link #call}, for a request that may be answered much later. */
+    /** Like {@link #call}, for a response that may arrive much later. */
     public <R> void ask(BiConsumer<Turn, Reply<R>> request, Consumer<R> answer) {
         Reply<R> reply = new Reply<>() {
             @Override
@@ -153,7 +153,7 @@ public final class GroupHarness {
         }
     }
 
-    /** Lets time pass, waking the core when it asks for it. */
+    /** Advances the clock, running a tick at each of the core's deadlines. */
     public void pass(long ms) {
         long until = nowMs + ms;
         while (core.nextDeadlineMs() <= until) {
@@ -198,7 +198,7 @@ public final class GroupHarness {
         return records;
     }
 
-    /** Begins to write the state anew, or ends it: what was written before it began is dropped. */
+    /** Starts a snapshot, or completes it and drops the records before its start. */
     public void compact() {
         if (compactedFrom < 0) {
             compactedFrom = log.size();
@@ -209,14 +209,14 @@ public final class GroupHarness {
         }
     }
 
-    /** Loses the core and loads another from the log, through bytes. */
+    /** Discards the core and loads a new one from the serialized log. */
     public void restart() {
         List<GroupRecord> before = snapshot();
         GroupCore loaded = newCore();
         log.forEach(record -> loaded.apply(copy(record)));
         core = loaded;
         computations.clear();
-        assertEquals(before, snapshot(), "the replay of the log is the state");
+        assertEquals(before, snapshot(), "replaying the log yields the same state");
         core.onLoaded(nowMs);
     }
 
@@ -266,7 +266,7 @@ public final class GroupHarness {
         metadata(new TopicDeleted(image.topic(name).orElseThrow().id()));
     }
 
-    /** Somebody's rights are others now. */
+    /** Simulates an ACL change. */
     void changeRights() {
         AclGrant none = new AclGrant("User:" + image.version(), new ResourceName((byte) 2, false, "any"), List.of());
         AccessControlEntry read =

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.junit.jupiter.api.Test;
 
-/** What a group costs must follow members and ranges, not partitions. Counts bytes, not time. */
+/** Tests that the cost of a group depends on members and ranges, not partitions. Measures bytes, not time. */
 class GroupScaleTest {
     private static final int MEMBERS = 50;
     private static final int BEATS = 2_000;
@@ -23,7 +23,7 @@ class GroupScaleTest {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     @Test
-    void aHeartbeatAllocatesTheSameForAHundredPartitionsAndAHundredThousand() {
+    void heartbeatAllocationIsIndependentOfPartitionCount() {
         long few = bytesPerHeartbeat(settled(100));
         long many = bytesPerHeartbeat(settled(100_000));
 
@@ -31,7 +31,7 @@ class GroupScaleTest {
     }
 
     @Test
-    void fiftyMembersOfAHundredThousandPartitionsAreAFewKilobytesOfLog() {
+    void fiftyMembersWithHundredThousandPartitionsNeedFewKilobytesOfLog() {
         GroupHarness h = settled(100_000);
 
         int bytes = h.snapshot().stream()
@@ -48,7 +48,7 @@ class GroupScaleTest {
                 h.group().members().stream().mapToInt(m -> m.assigned().size()).sum());
     }
 
-    /** A group in which everybody joined one after the other and has its share. */
+    /** Creates a stable group whose members joined one at a time. */
     static GroupHarness settled(int partitions) {
         GroupHarness h = GroupHarness.thatAssignsAtOnce();
         h.createTopic("t", partitions);
@@ -72,7 +72,7 @@ class GroupScaleTest {
     private long bytesPerHeartbeat(GroupHarness h) {
         ConsumerGroupHeartbeatRequestData request =
                 beat("m7", h.group().member("m7").epoch());
-        run(h, request); // loads and warms what is to be measured
+        run(h, request); // warms up the measured code
         long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
         run(h, request);
         return (threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before) / BEATS;

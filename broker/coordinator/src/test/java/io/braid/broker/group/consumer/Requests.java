@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 
-/** Heartbeats as clients send them. */
+/** Builds heartbeats as clients send them. */
 public final class Requests {
 
     private Requests() {}
@@ -21,7 +21,7 @@ public final class Requests {
                 .setTopicPartitions(List.of());
     }
 
-    /** Says nothing new. */
+    /** Returns a heartbeat without changes. */
     public static ConsumerGroupHeartbeatRequestData beat(String memberId, int epoch) {
         return new ConsumerGroupHeartbeatRequestData()
                 .setGroupId(GroupHarness.GROUP)
@@ -40,7 +40,7 @@ public final class Requests {
         return topics;
     }
 
-    /** What the answer gives; null if it says nothing of it. */
+    /** Returns the assignment in the response, or null if it has none. */
     public static PartitionSet given(ConsumerGroupHeartbeatResponseData response) {
         if (response.assignment() == null) {
             return null;

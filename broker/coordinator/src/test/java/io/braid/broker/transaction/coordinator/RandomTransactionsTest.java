@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Producers, shards that take what they are told late, twice or not at all, and coordinators that change, from a seed. What the shards end up with is all of a
- * transaction or nothing, as the producer was told.
+ * A seeded simulation of producers, coordinator failovers, and shards that receive markers late, twice or never. Every
+ * transaction must be atomic and match the outcome that its producer received.
  */
 class RandomTransactionsTest {
     private static final int STEPS = 400;
@@ -32,10 +32,10 @@ class RandomTransactionsTest {
     private Random random;
     private int transactions;
 
-    /** What a shard has open of a producer. */
+    /** A producer's open transaction in a shard. */
     private record Open(int transaction, long stamp, short epoch) {}
 
-    /** A producer with its transaction, -1 when none is open. */
+    /** A producer and its open transaction, or -1 if it has none. */
     private static final class Producer {
         ProducerIdentity identity;
         int transaction = -1;
@@ -43,7 +43,7 @@ class RandomTransactionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aTransactionIsWholeOrNothing(boolean epochs) {
+    void transactionsAreAtomic(boolean epochs) {
         for (int seed = 0; seed < RUNS; seed++) {
             new RandomTransactionsTest().run(seed, epochs);
         }
@@ -63,13 +63,13 @@ class RandomTransactionsTest {
             }
         }
         settle();
-        assertThat(shards.values()).as("left open, seed " + seed).allMatch(Map::isEmpty);
+        assertThat(shards.values()).as("open transactions, seed " + seed).allMatch(Map::isEmpty);
         ends.forEach((transaction, outcomes) -> {
             assertThat(outcomes)
                     .as("transaction " + transaction + " seed " + seed)
                     .containsOnly(outcomes.get(0));
             if (told.containsKey(transaction)) {
-                assertThat(outcomes.get(0)).as("told, seed " + seed).isEqualTo(told.get(transaction));
+                assertThat(outcomes.get(0)).as("acknowledged outcome, seed " + seed).isEqualTo(told.get(transaction));
             }
         });
         assertThat(ends).as("seed " + seed).isNotEmpty();
@@ -94,7 +94,7 @@ class RandomTransactionsTest {
         }
         Sent<Joined> join = driver.join("t", producer.identity, shard, !epochs);
         if (!join.isDone() || join.answer.error() != Errors.NONE) {
-            producer.identity = null; // it gives up, and begins anew
+            producer.identity = null; // the producer gives up and reinitializes
             return;
         }
         if (producer.transaction < 0) {
@@ -103,7 +103,7 @@ class RandomTransactionsTest {
         Open open = new Open(producer.transaction, join.answer.stamp(), producer.identity.epoch());
         Open before = shards.computeIfAbsent(shard, id -> new HashMap<>()).put(producer.identity.id(), open);
         assertThat(before == null || before.transaction() == open.transaction())
-                .as("the transaction before has ended")
+                .as("the previous transaction has completed")
                 .isTrue();
     }
 
@@ -122,7 +122,7 @@ class RandomTransactionsTest {
         producer.transaction = -1;
     }
 
-    /** Messages arrive, or get lost, or arrive again later. */
+    /** Delivers, drops or duplicates messages. */
     private void deliver() {
         while (!driver.orders.isEmpty()) {
             Effects.Order order = driver.orders.poll();
@@ -149,7 +149,7 @@ class RandomTransactionsTest {
         }
     }
 
-    /** As a shard does it. */
+    /** Applies a marker as a shard would. */
     private void take(Participant shard, TransactionEnd end) {
         Map<Long, Open> held = shards.getOrDefault(shard.id(), new HashMap<>());
         Open open = held.get(end.producerId());

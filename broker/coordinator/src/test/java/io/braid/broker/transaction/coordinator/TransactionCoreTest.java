@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules of the coordinator, one by one. Old clients announce what they write to and keep their epoch; new ones do neither. */
+/**
+ * Tests the rules of the transaction coordinator. Old clients add partitions explicitly and keep their epoch; KIP-890
+ * clients do neither.
+ */
 class TransactionCoreTest {
     private final TransactionDriver driver = new TransactionDriver();
 
@@ -29,7 +32,7 @@ class TransactionCoreTest {
     // ---- producers
 
     @Test
-    void eachProducerOfAnIdHasTheNextEpochAndFencesTheOneBefore() {
+    void newProducerBumpsEpochAndFencesPreviousProducer() {
         ProducerIdentity first = begin("t");
         ProducerIdentity second = begin("t");
         assertThat(first).isEqualTo(new ProducerIdentity(100, (short) 0));
@@ -42,7 +45,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void aProducerThatGoesOnAfterAnErrorGetsTheNextEpochOnceHoweverOftenItAsks() {
+    void recoveringProducerBumpsEpochOnceDespiteRetries() {
         ProducerIdentity first = begin("t");
         assertThat(driver.init("t", first).answer).isEqualTo(in(first, 1));
         assertThat(driver.init("t", first).answer).isEqualTo(in(first, 1));
@@ -51,7 +54,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void aNewProducerIdFollowsWhenEpochsRunOut() {
+    void producerIdRotatesWhenEpochIsExhausted() {
         ProducerIdentity producer = begin("t");
         while (producer.epoch() < TransactionState.LAST_EPOCH) {
             producer = driver.init("t").answer;
@@ -59,11 +62,11 @@ class TransactionCoreTest {
         ProducerIdentity next = driver.init("t", producer).answer;
         assertThat(next.epoch()).isZero();
         assertThat(next.id()).isNotEqualTo(producer.id());
-        assertThat(driver.init("t", producer).answer).as("asked again").isEqualTo(next);
+        assertThat(driver.init("t", producer).answer).as("retry").isEqualTo(next);
     }
 
     @Test
-    void anIdIsRefusedForAWhileWhenThereAreNoProducerIds() {
+    void initIsRetriableWhenNoProducerIdsAreAvailable() {
         driver.idsAreOut = true;
         assertThat(driver.init("t").error).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         driver.idsAreOut = false;
@@ -71,19 +74,19 @@ class TransactionCoreTest {
     }
 
     @Test
-    void aNewProducerAbortsTheTransactionOfTheOneBeforeAndWaitsForThat() {
+    void newProducerWaitsForAbortOfPreviousTransaction() {
         ProducerIdentity first = begin("t");
         driver.add("t", first, 1, 2);
         Sent<ProducerIdentity> second = driver.init("t");
         assertThat(second.isDone()).isFalse();
         assertThat(driver.orders.peek().end().commit()).isFalse();
-        assertThat(driver.orders.peek().end().producerEpoch()).as("fences it").isEqualTo((short) 1);
+        assertThat(driver.orders.peek().end().producerEpoch()).as("fencing epoch").isEqualTo((short) 1);
         driver.answerOrders();
         assertThat(second.answer).isEqualTo(in(first, 2));
     }
 
     @Test
-    void timeoutsAreAtMostWhatTheBrokerAllows() {
+    void timeoutAboveBrokerMaximumIsRejected() {
         Sent<ProducerIdentity> sent = driver.ask(reply -> new InitProducer(
                 "t",
                 driver.user,
@@ -94,10 +97,10 @@ class TransactionCoreTest {
         assertThat(sent.error).isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
     }
 
-    // ---- taking part
+    // ---- participants
 
     @Test
-    void aShardThatWasNotAnnouncedIsNotInTheTransactionOfAnOldClient() {
+    void oldClientCannotWriteToShardThatWasNotAdded() {
         ProducerIdentity producer = begin("t");
         assertThat(driver.join("t", producer, 1, true).answer.error()).isEqualTo(Errors.INVALID_TXN_STATE);
         driver.add("t", producer, 1);
@@ -106,17 +109,17 @@ class TransactionCoreTest {
     }
 
     @Test
-    void theFirstBatchOfANewClientBeginsTheTransaction() {
+    void firstBatchOfNewClientStartsTransaction() {
         ProducerIdentity producer = begin("t");
         assertThat(driver.join("t", producer, 7, false).answer.error()).isEqualTo(Errors.NONE);
         int records = driver.log.size();
         assertThat(driver.join("t", producer, 7, false).answer.error()).isEqualTo(Errors.NONE);
-        assertThat(driver.log).as("what is known is not written again").hasSize(records);
+        assertThat(driver.log).as("a known participant is not written again").hasSize(records);
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.ONGOING);
     }
 
     @Test
-    void whatComesForTheNextTransactionWaitsUntilTheOneBeforeHasEnded() {
+    void requestForNextTransactionWaitsUntilPreviousCompletes() {
         ProducerIdentity producer = begin("t");
         long stamp = driver.join("t", producer, 1, false).answer.stamp();
         ProducerIdentity next = driver.end("t", producer, true, true).answer;
@@ -128,7 +131,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void whoWaitsTooLongIsSentAway() {
+    void waitingRequestTimesOut() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
         driver.end("t", producer, true, false);
@@ -137,10 +140,10 @@ class TransactionCoreTest {
         assertThat(next.error).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     }
 
-    // ---- ends
+    // ---- completing transactions
 
     @Test
-    void eachShardIsToldOnceHoweverManyPartitionsItHas() {
+    void eachShardReceivesOneMarkerRequestForAllItsPartitions() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 5, 3, 5);
         driver.add("t", producer, 3, 4);
@@ -155,18 +158,18 @@ class TransactionCoreTest {
     }
 
     @Test
-    void newClientsHaveAnEpochForEachTransaction() {
+    void newClientsBumpEpochWithEachTransaction() {
         ProducerIdentity producer = begin("t");
         driver.join("t", producer, 1, false);
         ProducerIdentity next = driver.end("t", producer, true, true).answer;
         assertThat(next).isEqualTo(in(producer, 1));
         assertThat(driver.orders.peek().end().producerEpoch()).isEqualTo((short) 1);
         assertThat(driver.end("t", producer, true, true).answer)
-                .as("asked again")
+                .as("retry")
                 .isEqualTo(next);
         driver.answerOrders();
         assertThat(driver.end("t", producer, true, true).answer)
-                .as("asked again later")
+                .as("later retry")
                 .isEqualTo(next);
         assertThat(driver.end("t", producer, false, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
         assertThat(driver.join("t", producer, 1, false).answer.error())
@@ -175,7 +178,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void aTransactionInTheLastEpochIsFollowedByANewProducerId() {
+    void transactionInLastEpochRotatesProducerId() {
         ProducerIdentity producer = begin("t");
         while (producer.epoch() < TransactionState.LAST_EPOCH) {
             producer = driver.init("t").answer;
@@ -192,7 +195,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void anAbortOfNothingGivesANewClientItsNextEpoch() {
+    void abortWithoutTransactionBumpsEpochOfNewClient() {
         ProducerIdentity producer = begin("t");
         assertThat(driver.end("t", producer, false, true).answer).isEqualTo(in(producer, 1));
         assertThat(driver.end("t", in(producer, 1), true, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
@@ -200,19 +203,19 @@ class TransactionCoreTest {
     }
 
     @Test
-    void anOldClientEndsOnlyWhatItBegan() {
+    void oldClientCanOnlyEndStartedTransaction() {
         ProducerIdentity producer = begin("t");
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.INVALID_TXN_STATE);
         driver.add("t", producer, 1);
         driver.end("t", producer, false, false);
         assertThat(driver.end("t", producer, false, false).answer)
-                .as("asked again")
+                .as("retry")
                 .isEqualTo(producer);
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.INVALID_TXN_STATE);
     }
 
     @Test
-    void whoCouldNotBeReachedIsToldAgain() {
+    void markersAreResentToUnreachableParticipants() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1, 2);
         driver.end("t", producer, true, false);
@@ -229,7 +232,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void theNextCoordinatorSaysEndsThatWereDecided() {
+    void newCoordinatorResendsDecidedOutcomes() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1, 2);
         driver.end("t", producer, true, false);
@@ -245,7 +248,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void anAnswerToAnEarlierEndCountsForNothing() {
+    void responseToEarlierMarkerIsIgnored() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
         driver.end("t", producer, true, false);
@@ -257,10 +260,10 @@ class TransactionCoreTest {
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_COMMIT);
     }
 
-    // ---- time
+    // ---- timeouts
 
     @Test
-    void aTransactionThatIsOpenForTooLongIsAbortedAndItsProducerFenced() {
+    void timedOutTransactionIsAbortedAndProducerFenced() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
         long startMs = driver.nowMs;
@@ -277,7 +280,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void timeGoesOnWhileCoordinatorsChange() {
+    void timeoutKeepsRunningAcrossFailover() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
         driver.pass(TransactionDriver.TIMEOUT_MS / 2);
@@ -287,7 +290,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void idsThatNobodyUsesAreForgotten() {
+    void unusedIdsExpire() {
         ProducerIdentity old = begin("old");
         driver.pass(driver.config.idExpirationMs() / 2);
         begin("young");
@@ -297,7 +300,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void aTransactionTimesOutWhenTheNewCoordinatorsClockIsBehind() {
+    void transactionTimesOutWhenNewCoordinatorClockIsBehind() {
         driver.add("t", begin("t"), 1);
         driver.nowMs -= 10 * TransactionDriver.TIMEOUT_MS;
         driver.restart();
@@ -330,7 +333,7 @@ class TransactionCoreTest {
 
     @ParameterizedTest
     @CsvSource({"0, false", "0, true", "32765, false", "32766, false"})
-    void aProducerRecoversFromATimeoutWithInitProducerId(int epoch, boolean epochs) {
+    void producerRecoversFromTimeoutWithInitProducerId(int epoch, boolean epochs) {
         ProducerIdentity producer = beginInEpoch(epoch);
         timeOut(producer, epochs);
         assertThat(driver.add("t", producer, 1)).isEqualTo(Errors.PRODUCER_FENCED);
@@ -348,7 +351,7 @@ class TransactionCoreTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 32765, 32766})
-    void aProducerOfTheNewProtocolRecoversFromATimeoutByAborting(int epoch) {
+    void newClientRecoversFromTimeoutByAborting(int epoch) {
         ProducerIdentity producer = beginInEpoch(epoch);
         timeOut(producer, true);
         assertThat(driver.end("t", producer, true, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
@@ -362,7 +365,7 @@ class TransactionCoreTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aProducerThatIsReplacedAfterItsTimeoutStaysFenced(boolean epochs) {
+    void producerReplacedAfterTimeoutStaysFenced(boolean epochs) {
         ProducerIdentity old = begin("t");
         timeOut(old, epochs);
         timeOut(begin("t"), epochs);
@@ -372,7 +375,7 @@ class TransactionCoreTest {
     }
 
     @Test
-    void aProducerThatIsBeingReplacedCannotObtainTheFencingEpoch() {
+    void producerBeingReplacedCannotObtainFencingEpoch() {
         ProducerIdentity old = begin("t");
         driver.join("t", old, 1, false);
         driver.init("t");

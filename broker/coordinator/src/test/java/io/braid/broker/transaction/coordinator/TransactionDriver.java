@@ -20,25 +20,25 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A core with its log in memory, participants that answer when they are told to, and a clock turned by hand. */
+/** Drives a core with an in-memory log, participants that respond on demand, and a manual clock. */
 final class TransactionDriver {
     static final int TIMEOUT_MS = 60_000;
 
-    /** What came of a request; null while it waits. */
+    /** The result of a request; the fields are null while it is pending. */
     static final class Sent<R> implements Reply<R> {
         R answer;
         Errors error;
 
         @Override
         public void send(R value) {
-            assertThat(isDone()).as("answered twice").isFalse();
+            assertThat(isDone()).as("completed twice").isFalse();
             answer = value;
             error = Errors.NONE;
         }
 
         @Override
         public void fail(Errors why) {
-            assertThat(isDone()).as("answered twice").isFalse();
+            assertThat(isDone()).as("completed twice").isFalse();
             error = why;
         }
 
@@ -105,7 +105,7 @@ final class TransactionDriver {
         return new TransactionCore(config, effects, () -> ++stamps, memory.open());
     }
 
-    /** A new coordinator from the log; whoever waited at the old one hears of it. */
+    /** Loads a new coordinator from the log and fails the requests that waited on the old one. */
     void restart() {
         core.onUnload(Errors.NOT_COORDINATOR).forEach(Answer::send);
         orders.clear();
@@ -170,7 +170,7 @@ final class TransactionDriver {
         return ask(reply -> new EndTransaction(id, producer, commit, epochs, InitProducer.NOT_ASKED, reply));
     }
 
-    /** All who were told of an end have it. */
+    /** Acknowledges all pending markers. */
     void answerOrders() {
         while (!orders.isEmpty()) {
             Effects.Order order = orders.poll();
@@ -182,7 +182,7 @@ final class TransactionDriver {
         }
     }
 
-    /** As {@link #answerOrders}, and the participants do what they are told. */
+    /** Like {@link #answerOrders}, but also passes each marker to {@code participants}. */
     void answerOrdersBy(BiConsumer<Participant, TransactionEnd> participants) {
         while (!orders.isEmpty()) {
             Effects.Order order = orders.poll();
@@ -191,7 +191,7 @@ final class TransactionDriver {
         }
     }
 
-    /** Nobody who was told of an end could be reached. */
+    /** Fails all pending markers. */
     void failOrders() {
         for (Effects.Order order : List.copyOf(orders)) {
             orders.remove(order);

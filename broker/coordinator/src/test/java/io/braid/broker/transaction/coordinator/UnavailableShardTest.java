@@ -72,7 +72,7 @@ class UnavailableShardTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theIdIsReleasedAndTheShardReceivesTheOriginalOutcomeWhenItReturns(boolean commit) {
+    void idIsReleasedAndReturningShardReceivesOriginalOutcome(boolean commit) {
         TransactionEnd end = defer(driver.init("t").answer, commit);
         Effects.Order owed = new Effects.Order("t", end, List.of(Participant.shard(LOST)));
         assertThat(driver.deferred).containsExactly(owed);
@@ -98,7 +98,7 @@ class UnavailableShardTest {
     }
 
     @Test
-    void anIdDoesNotExpireWhileItHasADeferredMarker() {
+    void idWithDeferredMarkerDoesNotExpire() {
         defer(driver.init("t").answer, true);
 
         driver.nowMs += driver.config.idExpirationMs();
@@ -112,7 +112,7 @@ class UnavailableShardTest {
     }
 
     @Test
-    void aTransactionWaitsForAShardThatHasALeader() {
+    void transactionWaitsForShardThatHasLeader() {
         driver.image = image(MetadataVersion.LATEST, 1, 2);
         endWithoutLostShard(driver.init("t").answer, true);
 
@@ -132,7 +132,7 @@ class UnavailableShardTest {
     }
 
     @Test
-    void theStoredFormatOfDeferredMarkersIsFixed() {
+    void storedFormatOfDeferredMarkersIsStable() {
         byte[] key = HexFormat.of().parseHex("0000" + "0001" + "74");
         byte[] value = HexFormat.of()
                 .parseHex("0001" + "0000000000000064" + "0000" + "0000ea60" + "00" + "00" + "0000000000000005"
@@ -150,7 +150,7 @@ class UnavailableShardTest {
     }
 
     @Test
-    void aDescriptionListsThePartitionsOfTheAvailableShards() {
+    void descriptionListsPartitionsOfAvailableShards() {
         ClusterImage image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER, 3);
         List<OpenPartition> available = List.of(new OpenPartition(new Uuid(1, 2), 0));
         OpenPartitions partitions = new OpenPartitions(
