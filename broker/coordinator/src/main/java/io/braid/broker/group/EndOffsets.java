@@ -32,7 +32,8 @@ record EndOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupReque
                     && !CommitOrder.isSuperseded(turn, pending)) {
                 GroupOffsets offsets = turn.state().offsets(pending.groupId());
                 if (offsets != null && !offsets.has(pending.topic(), pending.topicId())) {
-                    turn.removeOffsets(pending.groupId(), pending.topic()); // offsets of a deleted topic with the same name
+                    turn.removeOffsets(
+                            pending.groupId(), pending.topic()); // offsets of a deleted topic with the same name
                 }
                 turn.write(new OffsetCommitted(
                         pending.groupId(),

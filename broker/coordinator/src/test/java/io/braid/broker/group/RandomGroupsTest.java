@@ -359,7 +359,9 @@ class RandomGroupsTest {
             client.syncChecked = true;
             if (client.syncing.answer.errorCode() == Errors.NONE.code()) {
                 ClassicGroupChanged last = written.get(client.group);
-                assertThat(last.generation()).as("generation of the sync response").isEqualTo(client.generation);
+                assertThat(last.generation())
+                        .as("generation of the sync response")
+                        .isEqualTo(client.generation);
                 assertThat(last.members())
                         .filteredOn(member -> member.memberId().equals(client.memberId))
                         .singleElement()

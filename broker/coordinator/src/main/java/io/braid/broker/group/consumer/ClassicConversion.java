@@ -31,7 +31,8 @@ final class ClassicConversion {
     /** Returns why a non-empty classic group cannot be upgraded, or "" if it can. */
     static String whyNotUpgraded(ClassicGroup group, ConsumerGroupConfig config) {
         if (!config.migration().upgrades()) {
-            return "Group " + group.groupId() + " is a classic group, and group.consumer.migration.policy does not allow an upgrade.";
+            return "Group " + group.groupId()
+                    + " is a classic group, and group.consumer.migration.policy does not allow an upgrade.";
         }
         if (!group.protocolType().equals(CONSUMER)) {
             return "Group " + group.groupId() + " cannot be upgraded because its protocol type is not consumer.";
@@ -42,7 +43,8 @@ final class ClassicConversion {
         for (ClassicMember member : group.members()) {
             if (ClassicBytes.subscription(stated(group, member), ClusterImage.EMPTY)
                     .isEmpty()) {
-                return "Member " + member.memberId() + " of group " + group.groupId() + " has metadata that is not a valid consumer subscription.";
+                return "Member " + member.memberId() + " of group " + group.groupId()
+                        + " has metadata that is not a valid consumer subscription.";
             }
         }
         return "";

@@ -94,8 +94,7 @@ final class ClassicMembers {
         if (isLastConsumer(group, present)) {
             on.write(new Subscribed(group.groupId(), memberId, said));
             ClassicConversion.downgrade(on);
-            return joinFailed(
-                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
+            return joinFailed(request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
         }
         Member now = update(on, present, memberId, said, stated.get().owned());
         return new JoinGroupResponseData()

@@ -48,7 +48,8 @@ class ConsumerGroupRulesTest {
                 Arguments.of("no member id", join("", "orders"), Errors.INVALID_REQUEST),
                 Arguments.of("empty instance id", join("a", "orders").setInstanceId(""), Errors.INVALID_REQUEST),
                 Arguments.of("empty rack", join("a", "orders").setRackId(""), Errors.INVALID_REQUEST),
-                Arguments.of("no rebalance timeout", join("a", "orders").setRebalanceTimeoutMs(-1), Errors.INVALID_REQUEST),
+                Arguments.of(
+                        "no rebalance timeout", join("a", "orders").setRebalanceTimeoutMs(-1), Errors.INVALID_REQUEST),
                 Arguments.of("no partitions", join("a", "orders").setTopicPartitions(null), Errors.INVALID_REQUEST),
                 Arguments.of("no topics", join("a").setSubscribedTopicNames(null), Errors.INVALID_REQUEST),
                 Arguments.of("epoch -3", beat("a", -3), Errors.INVALID_REQUEST),
@@ -121,7 +122,8 @@ class ConsumerGroupRulesTest {
         h.pass(400);
         assertEquals(2, h.heartbeat(join("b", "orders")).memberEpoch(), "the existing assignment");
         h.pass(400);
-        assertEquals(500, h.heartbeat(join("c", "orders")).heartbeatIntervalMs(), "a waiting member has a shorter interval");
+        assertEquals(
+                500, h.heartbeat(join("c", "orders")).heartbeatIntervalMs(), "a waiting member has a shorter interval");
         assertEquals(2, h.group().assignmentEpoch());
         assertNull(given(h.heartbeat(beat("a", 2))));
 
@@ -340,7 +342,10 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("b", "orders"));
         h.heartbeat(beat("a", 2));
         h.heartbeat(beat("a", -2).setInstanceId("i"));
-        assertEquals("3-5", given(h.heartbeat(beat("b", 3))).get(orders).toString(), "the partitions that it was revoking are free");
+        assertEquals(
+                "3-5",
+                given(h.heartbeat(beat("b", 3))).get(orders).toString(),
+                "the partitions that it was revoking are free");
 
         h.pass(30_000);
         h.heartbeat(beat("b", 3));

@@ -69,7 +69,9 @@ class RandomTransactionsTest {
                     .as("transaction " + transaction + " seed " + seed)
                     .containsOnly(outcomes.get(0));
             if (told.containsKey(transaction)) {
-                assertThat(outcomes.get(0)).as("acknowledged outcome, seed " + seed).isEqualTo(told.get(transaction));
+                assertThat(outcomes.get(0))
+                        .as("acknowledged outcome, seed " + seed)
+                        .isEqualTo(told.get(transaction));
             }
         });
         assertThat(ends).as("seed " + seed).isNotEmpty();

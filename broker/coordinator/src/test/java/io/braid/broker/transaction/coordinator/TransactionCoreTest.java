@@ -80,7 +80,9 @@ class TransactionCoreTest {
         Sent<ProducerIdentity> second = driver.init("t");
         assertThat(second.isDone()).isFalse();
         assertThat(driver.orders.peek().end().commit()).isFalse();
-        assertThat(driver.orders.peek().end().producerEpoch()).as("fencing epoch").isEqualTo((short) 1);
+        assertThat(driver.orders.peek().end().producerEpoch())
+                .as("fencing epoch")
+                .isEqualTo((short) 1);
         driver.answerOrders();
         assertThat(second.answer).isEqualTo(in(first, 2));
     }
@@ -164,9 +166,7 @@ class TransactionCoreTest {
         ProducerIdentity next = driver.end("t", producer, true, true).answer;
         assertThat(next).isEqualTo(in(producer, 1));
         assertThat(driver.orders.peek().end().producerEpoch()).isEqualTo((short) 1);
-        assertThat(driver.end("t", producer, true, true).answer)
-                .as("retry")
-                .isEqualTo(next);
+        assertThat(driver.end("t", producer, true, true).answer).as("retry").isEqualTo(next);
         driver.answerOrders();
         assertThat(driver.end("t", producer, true, true).answer)
                 .as("later retry")
@@ -208,9 +208,7 @@ class TransactionCoreTest {
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.INVALID_TXN_STATE);
         driver.add("t", producer, 1);
         driver.end("t", producer, false, false);
-        assertThat(driver.end("t", producer, false, false).answer)
-                .as("retry")
-                .isEqualTo(producer);
+        assertThat(driver.end("t", producer, false, false).answer).as("retry").isEqualTo(producer);
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.INVALID_TXN_STATE);
     }
 
