@@ -20,7 +20,10 @@ import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 
-/** DescribeAclsPage: DescribeAcls in pages, by principal and resource. A page costs a look at all principals' resources. */
+/**
+ * Handles DescribeAclsPage, which is DescribeAcls with pagination, ordered by principal and resource. Each page scans
+ * the resources of all principals.
+ */
 final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 
@@ -75,7 +78,10 @@ final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPag
                 page.next());
     }
 
-    /** With a zero behind each text, so that texts are compared before what comes behind them. */
+    /**
+     * Returns the prefix of the sort key. A NUL ends each string, so that strings compare before the fields that follow
+     * them.
+     */
     private static String begin(AclGrant grant) {
         return grant.principal()
                 + '\0'

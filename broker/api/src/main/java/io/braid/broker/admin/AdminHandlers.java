@@ -42,17 +42,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Puts the handlers of metadata and administration together.
+ * Wires up the metadata and admin handlers.
  *
  * @param node the node's configuration
- * @param metadata the cluster's metadata
- * @param readiness what this broker says of the shards that it leads
- * @param authorizer asked by every handler
- * @param logDirs what this broker stores
- * @param quorum asks a controller for what it knows of the quorum
- * @param names kept for all who go through topics by their names
- * @param background a few threads for answers that would hold up an event loop; its queue must be bounded. A request
- *     that it rejects closes its connection
+ * @param metadata the cluster metadata
+ * @param readiness reports whether the shards that this broker leads accept writes
+ * @param authorizer used by every handler
+ * @param logDirs this broker's storage
+ * @param quorum queries a controller for the state of the quorum
+ * @param names shared by all handlers that iterate over topics by name
+ * @param background builds responses that would block an event loop; its queue must be bounded. If it rejects a
+ *     request, the connection is closed
  */
 public record AdminHandlers(
         NodeConfig node,
@@ -65,10 +65,13 @@ public record AdminHandlers(
         SortedTopicNames names,
         Executor background) {
 
-    /** InitProducerId is offered up to this version, the newest of the message classes, though Kafka calls it unstable. */
+    /**
+     * The highest InitProducerId version offered. It is the newest in the message classes, although Kafka marks it
+     * unstable.
+     */
     private static final int INIT_PRODUCER_ID_VERSIONS = 6;
 
-    /** Adds a handler for each API of metadata and administration. */
+    /** Registers a handler for each metadata and admin API. */
     public void addTo(HandlerTable.Builder table) {
         int nodeId = node.node().nodeId();
         ConfigValues values = node.values();
@@ -134,7 +137,7 @@ public record AdminHandlers(
                 .kafka(ApiKeys.DELETE_ACLS, new DeleteAclsHandler(metadata, authorizer, access.enabled(), background));
     }
 
-    /** Whether a client's first look at a topic may create it. */
+    /** Returns whether a Metadata request may auto-create the topic. */
     private boolean mayAppear(ClusterImage image, String topic) {
         String ruled = image.prefixRules().settings(topic, Configs.EMPTY).get(RuleKeys.AUTO_CREATE.name());
         return ruled == null

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsReso
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** AlterConfigs, the older form: gives each resource exactly the configs named, and unsets all others. */
+/** Handles the legacy AlterConfigs API, which replaces all configs of a resource with the given ones. */
 public final class AlterConfigsHandler implements AnsweringHandler<AlterConfigsRequestData, AlterConfigsResponseData> {
 
     private final ConfigAlterer alterer;

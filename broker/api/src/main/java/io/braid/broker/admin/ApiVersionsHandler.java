@@ -16,11 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /**
- * ApiVersions: what this broker speaks, the features it supports and those that the cluster has finalised (KIP-584). A
- * client that says which cluster and node it means to talk to (version 5, KIP-1242) and means another is told to
- * bootstrap again.
+ * Handles ApiVersions: returns the supported APIs and features, and the cluster's finalized features (KIP-584). A
+ * client that expects a different cluster or node (version 5, KIP-1242) is told to bootstrap again.
  *
- * <p>A version that is not known here does not come so far: the network layer answers it, in the form of version 0.
+ * <p>Unsupported request versions never reach this handler; the network layer responds to them in version 0.
  */
 public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
 
@@ -33,8 +32,8 @@ public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsReq
     private final MetadataSource metadata;
 
     /**
-     * @param catalog what the listener speaks
-     * @param nodeId this broker
+     * @param catalog the APIs of the listener
+     * @param nodeId this broker's id
      */
     public ApiVersionsHandler(ApiCatalog catalog, int nodeId, MetadataSource metadata) {
         this.catalog = catalog;

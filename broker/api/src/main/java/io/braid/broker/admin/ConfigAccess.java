@@ -10,13 +10,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Whether a caller may read or change the configs of a resource. */
+/** Authorizes reading and changing the configs of a resource. */
 final class ConfigAccess {
 
     private ConfigAccess() {}
 
     /**
-     * The error for a caller who may not; empty for one who may.
+     * Returns the authorization error, or empty if the caller is allowed.
      *
      * @param operation {@link AclOperation#DESCRIBE_CONFIGS} or {@link AclOperation#ALTER_CONFIGS}
      */

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks changes to the configs of resources and has the quorum make those that are sound: what AlterConfigs and
- * IncrementalAlterConfigs have in common. A resource takes all of its changes or none. Safe for any thread.
+ * Validates config changes and submits the valid ones to the quorum, for both AlterConfigs and IncrementalAlterConfigs.
+ * The changes to one resource are atomic. Thread-safe.
  */
 public final class ConfigAlterer {
 
@@ -49,17 +49,17 @@ public final class ConfigAlterer {
     }
 
     /**
-     * One change of a key, as it is asked for.
+     * One requested change to a key.
      *
      * @param kind Kafka's id of the operation
-     * @param value null where the request has none
+     * @param value null if the request has none
      */
     record Edit(byte kind, String key, String value) {}
 
     /**
-     * The changes asked for on one resource.
+     * The requested changes to one resource.
      *
-     * @param replaceAll whether keys that are not named lose what is set on them
+     * @param replaceAll whether to delete the keys that are not listed
      */
     record Alteration(byte resourceType, String resourceName, boolean replaceAll, List<Edit> edits) {
         ConfigResource resource() {
@@ -68,8 +68,8 @@ public final class ConfigAlterer {
     }
 
     /**
-     * Makes the changes, or only says what would become of them. Completes when this broker's image has them, with one
-     * result for each resource, in order.
+     * Applies or only validates the changes. Completes once this broker's image reflects them, with one result per
+     * resource, in order.
      */
     CompletableFuture<List<ApiError>> alter(Caller caller, List<Alteration> alterations, boolean validateOnly) {
         ClusterImage image = metadata.image();
@@ -107,7 +107,7 @@ public final class ConfigAlterer {
         });
     }
 
-    /** They are taken, see {@link ResourceConfigs#invalid}, and most of the time somebody has mistyped a name. */
+    /** Warns about unknown keys, which are accepted (see {@link ResourceConfigs#invalid}) but are usually typos. */
     private void warnOfUnknownKeys(Alteration alteration) {
         for (Edit edit : alteration.edits()) {
             if (edit.kind() == Kind.SET.id() && configs.isUnknown(alteration.resource(), edit.key())) {
@@ -147,7 +147,7 @@ public final class ConfigAlterer {
                 : error(Errors.INVALID_REQUEST, "Null value not supported for : " + String.join(", ", nulls));
     }
 
-    /** The first edit that may not be made, if there is one. */
+    /** Returns the error of the first invalid edit, if any. */
     private Optional<ApiError> invalid(ClusterImage image, Alteration alteration) {
         ConfigResource resource = alteration.resource();
         if (resource.type() == ConfigResource.Type.BROKER_LOGGER) {
@@ -168,7 +168,7 @@ public final class ConfigAlterer {
         return configs.invalidTogether(image, resource, after(image, alteration));
     }
 
-    /** What is set on the resource once all edits, which are valid, are made. */
+    /** Returns the resource's configs after all edits, which must be valid. */
     private Map<String, String> after(ClusterImage image, Alteration alteration) {
         ConfigResource resource = alteration.resource();
         Map<String, String> now = ConfigPlace.of(resource).in(image);
@@ -178,7 +178,7 @@ public final class ConfigAlterer {
                 case SET -> after.put(edit.key(), edit.value());
                 case DELETE -> after.remove(edit.key());
                 case APPEND, SUBTRACT -> {
-                    // No setting that is checked together with others is a list.
+                    // No list setting takes part in cross-key validation.
                 }
             }
         }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Where the cluster's metadata has the configs of a resource.
+ * The key under which the metadata stores the configs of a resource.
  *
  * @param type as in {@link io.braid.image.ResourceConfig}
  */
@@ -18,7 +18,7 @@ record ConfigPlace(byte type, String name) {
                 .orElseGet(() -> new ConfigPlace(resource.type().id(), resource.name()));
     }
 
-    /** What is set there. */
+    /** Returns the configs stored under this key. */
     Map<String, String> in(ClusterImage image) {
         return image.config(type, name);
     }

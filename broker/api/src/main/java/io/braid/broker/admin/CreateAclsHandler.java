@@ -25,8 +25,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * CreateAcls: makes those that are sound; one that is there already is a success, as in Kafka. {@link
- * Errors#SECURITY_DISABLED} on a node without access control.
+ * Handles CreateAcls. Creates the valid ACLs; as in Kafka, an ACL that already exists counts as a success. Returns
+ * {@link Errors#SECURITY_DISABLED} if the node has no authorizer.
  */
 public final class CreateAclsHandler implements AnsweringHandler<CreateAclsRequestData, CreateAclsResponseData> {
 
@@ -79,7 +79,7 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
         });
     }
 
-    /** What is wrong with an ACL, in Kafka's words where it has some; empty if nothing is. */
+    /** Returns why an ACL is invalid, using Kafka's message where there is one, or "" if it is valid. */
     private static String fault(AclCreation acl) {
         ResourceType type = ResourceType.fromCode(acl.resourceType());
         PatternType patternType = PatternType.fromCode(acl.resourcePatternType());
@@ -110,7 +110,9 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
         if (principal.indexOf(':') <= 0) {
             return "expected a string in format principalType:principalName but got " + principal;
         }
-        return HostPattern.of(host).isBrokenNetwork() ? host + " is no network such as 10.0.0.0/8" : "";
+        return HostPattern.of(host).isBrokenNetwork()
+                ? host + " is not a valid network in CIDR notation, such as 10.0.0.0/8"
+                : "";
     }
 
     @Override

@@ -29,8 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * DeleteAcls: takes away what filters are about, and says what that was. {@link Errors#SECURITY_DISABLED} on a node without
- * access control.
+ * Handles DeleteAcls: deletes and returns the ACLs that match the filters. Returns {@link Errors#SECURITY_DISABLED} if
+ * the node has no authorizer.
  */
 public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
 
@@ -57,8 +57,8 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
         if (!enabled) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
         }
-        // A command that changes nothing: once it is answered, this broker knows every ACL that was made before, on
-        // whatever broker.
+        // An empty command acts as a barrier: once it completes, this broker knows every ACL created earlier through
+        // any broker.
         return metadata.submit(new Command.AlterAcls(false, List.of()))
                 .thenComposeAsync(
                         current -> current.ok()
@@ -122,7 +122,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
                 + acl.entry().host().length();
     }
 
-    /** What was found and could be taken away; somebody else may have been faster. */
+    /** Builds the response, omitting ACLs that another request deleted first. */
     private static DeleteAclsResponseData answer(
             List<AclBindingFilter> filters, List<List<AclBinding>> found, Map<AclBinding, ApiError> errors) {
         List<DeleteAclsFilterResult> results = new ArrayList<>();

@@ -16,7 +16,10 @@ import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 
-/** DescribeAcls: the ACLs that a filter is about. {@link Errors#SECURITY_DISABLED} on a node without access control. */
+/**
+ * Handles DescribeAcls: returns the ACLs that match a filter. Returns {@link Errors#SECURITY_DISABLED} if the node has
+ * no authorizer.
+ */
 public final class DescribeAclsHandler implements AnsweringHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
 
     private final MetadataSource metadata;

@@ -31,8 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * DescribeConfigs of topics and of rules for them, of this broker and its loggers, of the defaults of all brokers (broker ""), of groups, and of
- * subscriptions to the metrics of clients.
+ * Handles DescribeConfigs for topics, prefix rules, this broker and its loggers, cluster-wide broker defaults (broker
+ * ""), groups, and client metrics subscriptions.
  */
 public final class DescribeConfigsHandler
         implements ChargingHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
@@ -85,7 +85,7 @@ public final class DescribeConfigsHandler
                 : Optional.empty();
     }
 
-    /** Topics that have this in common are described alike: a request may be about thousands of them. */
+    /** The cache key for topics with identical descriptions, because a request may list thousands of them. */
     private record Likeness(Map<String, String> own, List<PrefixRules.Rule> rules, Set<String> keys) {}
 
     private DescribeConfigsResult described(
@@ -111,7 +111,7 @@ public final class DescribeConfigsHandler
                 .setConfigs(entries);
     }
 
-    /** @param keys those that are asked for; none for all */
+    /** @param keys the requested keys, or empty for all */
     private List<DescribeConfigsResourceResult> entries(
             ClusterImage image,
             DescribeConfigsRequestData request,
@@ -150,7 +150,7 @@ public final class DescribeConfigsHandler
         return result;
     }
 
-    /** "" means that nothing is set, which is null on the wire, except that a list may be empty. A secret is null too. */
+    /** Returns the wire value: null for a secret, and for "" (unset) unless the key is a list, which may be empty. */
     private static String shown(ConfigEntry entry, String value) {
         boolean unset = value.isEmpty() && entry.key().type().wire() != ConfigType.Wire.LIST;
         return unset || entry.isSensitive() ? null : value;

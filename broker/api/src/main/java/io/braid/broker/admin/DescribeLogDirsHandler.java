@@ -26,10 +26,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeLogDirs: the log directories of this broker, and the partitions in them with their sizes.
+ * Handles DescribeLogDirs: returns this broker's log directories with their partitions and sizes.
  *
- * <p>A partition that is asked for is listed when a replica of it is here, with size 0 when nothing was ever written to
- * it. When all are asked for, those without data are left out: they take no space, and there may be millions.
+ * <p>A requested partition is listed if this broker has a replica of it, with size 0 if it was never written. A request
+ * for all partitions omits those without data, because they use no space and there may be millions.
  */
 public final class DescribeLogDirsHandler
         implements AnsweringHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
@@ -41,8 +41,8 @@ public final class DescribeLogDirsHandler
     private final Executor background;
 
     /**
-     * @param nodeId this broker
-     * @param background makes the answers
+     * @param nodeId this broker's id
+     * @param background builds the responses
      */
     public DescribeLogDirsHandler(
             int nodeId, MetadataSource metadata, Authorizer authorizer, LogDirs logDirs, Executor background) {
@@ -77,7 +77,7 @@ public final class DescribeLogDirsHandler
         return new DescribeLogDirsResponseData().setErrorCode(error.code());
     }
 
-    /** Every shard with a replica here, and of each everything that it stores. */
+    /** Returns every shard with a replica on this broker, each with an empty list, which selects all its partitions. */
     private Map<Integer, List<Partition>> shardsHere(ClusterImage image) {
         Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
         for (ShardImage shard : image.shards()) {
@@ -88,7 +88,7 @@ public final class DescribeLogDirsHandler
         return wanted;
     }
 
-    /** By shard the partitions that are asked for and have a replica here. */
+    /** Returns the requested partitions that have a replica on this broker, by shard. */
     private Map<Integer, List<Partition>> askedFor(ClusterImage image, DescribeLogDirsRequestData request) {
         Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
         request.topics().forEach(asked -> image.topic(asked.topic()).ifPresent(topic -> {
@@ -136,7 +136,7 @@ public final class DescribeLogDirsHandler
     }
 
     private static void add(Map<String, DescribeLogDirsTopic> topics, ClusterImage image, Stored stored) {
-        // A topic that was deleted a moment ago has no name any more.
+        // A topic that was just deleted no longer has a name.
         image.topic(stored.partition().topicId()).ifPresent(topic -> topics.computeIfAbsent(
                         topic.name(), name -> new DescribeLogDirsTopic().setName(name))
                 .partitions()

@@ -21,10 +21,10 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeQuorum (KIP-595): the metadata quorum, shown as Kafka shows its own, as partition 0 of topic {@code
- * __cluster_metadata}. The high watermark is the commit index of the Raft log, the leader epoch its term. Brokers are
- * the observers: they follow the metadata and do not vote. The leading controller is asked, since only it knows how far the
- * others are.
+ * Handles DescribeQuorum (KIP-595). As in Kafka, the metadata quorum appears as partition 0 of
+ * {@code __cluster_metadata}. The high watermark is the Raft commit index, and the leader epoch is the term. Brokers
+ * are listed as observers, because they follow the metadata without voting. The data comes from the active controller,
+ * because only it knows the progress of the other nodes.
  */
 public final class DescribeQuorumHandler
         implements AnsweringHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
@@ -37,7 +37,7 @@ public final class DescribeQuorumHandler
     private final LongSupplier nowMs;
 
     /**
-     * @param quorum asks the leading controller for what it knows of the quorum
+     * @param quorum queries the active controller for the state of the quorum
      * @param nowMs wall-clock time in milliseconds
      */
     public DescribeQuorumHandler(
@@ -110,7 +110,9 @@ public final class DescribeQuorumHandler
         return response;
     }
 
-    /** The times say when the leader heard of a replica last; how far behind it was is not written down. */
+    /**
+     * Both timestamps are the leader's last contact with the replica, because the last caught-up time is not tracked.
+     */
     private ReplicaState replica(int nodeId, long logEndIndex, long silentMs) {
         long heardMs = silentMs < 0 ? -1 : nowMs.getAsLong() - silentMs;
         return new ReplicaState()

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.Alter
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** IncrementalAlterConfigs (KIP-339): sets, unsets, appends to and subtracts from single keys of resources. */
+/** Handles IncrementalAlterConfigs (KIP-339), which sets, deletes, appends to or subtracts from individual keys. */
 public final class IncrementalAlterConfigsHandler
         implements AnsweringHandler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
 

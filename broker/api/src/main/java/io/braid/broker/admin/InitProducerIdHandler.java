@@ -14,8 +14,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * InitProducerId: for idempotent producers a new producer id in epoch 0, also for one that shows an id it had; producers with a transactional id are
- * given theirs by the coordinator.
+ * Handles InitProducerId. An idempotent producer always gets a new id with epoch 0, even if it sends an earlier id.
+ * Requests with a transactional id go to the coordinator.
  */
 public final class InitProducerIdHandler
         implements AnsweringHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
@@ -80,7 +80,7 @@ public final class InitProducerIdHandler
         return isWhole(request) ? Errors.NONE : Errors.INVALID_REQUEST;
     }
 
-    /** Whether it names a producer with its epoch, or none. */
+    /** Returns whether the request has both a producer id and an epoch, or neither. */
     private static boolean isWhole(InitProducerIdRequestData request) {
         boolean hasId = request.producerId() != RecordBatch.NO_PRODUCER_ID;
         boolean hasEpoch = request.producerEpoch() != RecordBatch.NO_PRODUCER_EPOCH;

@@ -19,8 +19,9 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * ListConfigResources (KIP-1142; version 0 is KIP-714's list of client metrics subscriptions, of which there are none):
- * all topics, rules and brokers, and the groups that have configs. {@link ClusterImage#PREFIX_RULE_RESOURCE} asks for rules alone.
+ * Handles ListConfigResources (KIP-1142): lists all topics, prefix rules and brokers, and the groups that have configs.
+ * Version 0 lists only client metrics subscriptions (KIP-714). The type {@link ClusterImage#PREFIX_RULE_RESOURCE}
+ * selects only prefix rules.
  */
 public final class ListConfigResourcesHandler
         implements AnsweringHandler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {
@@ -31,9 +32,7 @@ public final class ListConfigResourcesHandler
     private final Authorizer authorizer;
     private final Executor background;
 
-    /**
-     * @param background makes the answers, which may name all topics
-     */
+    /** @param background builds the responses, which may list all topics */
     public ListConfigResourcesHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.metadata = metadata;
         this.authorizer = authorizer;

@@ -10,8 +10,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Checks and makes changes to the levels of this broker's loggers: IncrementalAlterConfigs of a BROKER_LOGGER. They are not part of
- * the metadata. Thread-safe.
+ * Validates and applies changes to this broker's log levels (IncrementalAlterConfigs for BROKER_LOGGER). Log levels are
+ * not stored in the metadata. Thread-safe.
  */
 final class LoggerAlterer {
 
@@ -21,12 +21,11 @@ final class LoggerAlterer {
         this.loggers = loggers;
     }
 
-    /** The first thing that is wrong with what is asked for; empty when it can be done. */
+    /** Returns the first validation error, or empty if the changes are valid. */
     Optional<ApiError> refusal(Alteration alteration) {
         if (alteration.replaceAll()) {
             return Optional.of(new ApiError(
-                    Errors.INVALID_REQUEST,
-                    "The levels of loggers are changed one by one, with IncrementalAlterConfigs."));
+                    Errors.INVALID_REQUEST, "AlterConfigs cannot change log levels; use IncrementalAlterConfigs."));
         }
         return alteration.edits().stream()
                 .flatMap(edit -> refusal(edit).stream())

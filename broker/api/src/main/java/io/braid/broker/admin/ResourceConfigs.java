@@ -25,10 +25,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** The configs of topics, rules, brokers, groups and so on under one roof, as the config APIs address them. Thread-safe. */
+/** Uniform access to the configs of all resource types, as the config APIs address them. Thread-safe. */
 public final class ResourceConfigs {
 
-    /** As long as a topic's name may be. */
+    /** The maximum length of a topic name. */
     private static final int MAX_PREFIX = 249;
 
     private final int nodeId;
@@ -38,9 +38,7 @@ public final class ResourceConfigs {
     private final ClientMetricsConfigs clientMetrics = new ClientMetricsConfigs();
     private final LoggerLevels loggers;
 
-    /**
-     * @param nodeId this broker, the only one whose configs it can tell
-     */
+    /** @param nodeId this broker's id; only its own broker configs can be described */
     public ResourceConfigs(
             int nodeId, TopicConfigs topics, BrokerConfigs brokers, GroupConfigs groups, LoggerLevels loggers) {
         this.nodeId = nodeId;
@@ -50,7 +48,7 @@ public final class ResourceConfigs {
         this.loggers = loggers;
     }
 
-    /** Why a resource of this name cannot have configs here, be it known or not; empty when it can. */
+    /** Returns an error if the resource name is invalid on this broker, whether or not the resource exists. */
     Optional<ApiError> refusal(ConfigResource resource) {
         String name = resource.name();
         return switch (resource.type()) {
@@ -69,7 +67,9 @@ public final class ResourceConfigs {
         };
     }
 
-    /** Every config of a resource that {@link #refusal} does not refuse; of broker "" only those that were set. */
+    /**
+     * Returns all configs of a resource that passed {@link #refusal}. For broker "", returns only those that are set.
+     */
     List<ConfigEntry> describe(ClusterImage image, ConfigResource resource) {
         Map<String, String> set = ConfigPlace.of(resource).in(image);
         return resource.type() == ConfigResource.Type.BROKER && resource.name().isEmpty()
@@ -77,12 +77,12 @@ public final class ResourceConfigs {
                 : describe(image, resource, set);
     }
 
-    /** Every config that the resource has when nothing is set on it. */
+    /** Returns the configs that the resource would have without overrides. */
     List<ConfigEntry> inherited(ClusterImage image, ConfigResource resource) {
         return describe(image, resource, Map.of());
     }
 
-    /** What is wrong with setting a key on a resource; empty when nothing is. */
+    /** Validates one key and value for a resource, and returns the error, if any. */
     Optional<ApiError> invalid(ConfigResource resource, String key, String value) {
         return switch (resource.type()) {
             case TOPIC ->
@@ -96,7 +96,7 @@ public final class ResourceConfigs {
                         .flatMap(problem -> error(
                                 clientMetrics.canBeRead(key, value) ? Errors.INVALID_REQUEST : Errors.INVALID_CONFIG,
                                 problem.message()));
-            // Kafka answers so here, though the request is well formed (KAFKA-13609).
+            // Kafka returns this error although the request is well formed (KAFKA-13609).
             case BROKER ->
                 brokers.checkAlter(key, value)
                         .or(() -> CleanupPolicy.checkItems(key, value))
@@ -105,10 +105,7 @@ public final class ResourceConfigs {
         };
     }
 
-    /**
-     * What is wrong with the configs that a change leaves on a resource, each of which is valid by itself; empty when nothing
-     * is.
-     */
+    /** Cross-validates the individually valid configs that result from a change, and returns the error, if any. */
     Optional<ApiError> invalidTogether(ClusterImage image, ConfigResource resource, Map<String, String> then) {
         DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
         return switch (resource.type()) {
@@ -121,17 +118,16 @@ public final class ResourceConfigs {
         };
     }
 
-    /** Whether a resource has a key by a name that nobody here knows. */
+    /** Returns whether the key is an unknown broker config. */
     boolean isUnknown(ConfigResource resource, String key) {
         return resource.type() == ConfigResource.Type.BROKER && !brokers.isKnown(key);
     }
 
-    /** The broker's key that an unknown one was probably meant to be. */
+    /** Returns the broker config of which an unknown key is probably a misspelling. */
     Optional<String> like(String key) {
         return brokers.like(key);
     }
 
-    /** The levels of this broker's loggers. */
     LoggerLevels loggers() {
         return loggers;
     }
@@ -163,14 +159,14 @@ public final class ResourceConfigs {
         };
     }
 
-    /** The rules whose prefixes are shorter, and those of {@code prefix}. */
+    /** Returns the rules for the proper prefixes of {@code prefix}. */
     private static List<PrefixRules.Rule> shorter(ClusterImage image, String prefix) {
         return image.prefixRules().of(prefix).stream()
                 .filter(rule -> !rule.prefix().equals(prefix))
                 .toList();
     }
 
-    /** What a topic or a rule has if {@code own} is set on it, with what it has by rules. */
+    /** Returns the overrides of a topic or rule: {@code own} on top of the settings from prefix rules. */
     private static Map<String, String> overrides(ClusterImage image, ConfigResource resource, Map<String, String> own) {
         Map<String, String> all = new HashMap<>();
         List<PrefixRules.Rule> rules = RuleName.prefix(resource)
@@ -183,7 +179,7 @@ public final class ResourceConfigs {
         return all;
     }
 
-    /** A default that follows the number of brokers is shown as what it comes to now. */
+    /** Replaces a default that depends on the number of brokers with its current value. */
     private static ConfigEntry asItApplies(ClusterImage image, ConfigEntry entry) {
         return entry.isDefault() && entry.name().equals(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
                 ? entry.withDefault(Integer.toString(NewTopicDefaults.replicationFactor(image)))
@@ -194,13 +190,13 @@ public final class ResourceConfigs {
         if (prefix.isEmpty()) {
             return error(
                     Errors.INVALID_REQUEST,
-                    "A rule needs a prefix: what holds for all topics is set on all brokers (BROKER \"\").");
+                    "A rule needs a prefix; to configure all topics, set the cluster-wide broker default (BROKER \"\").");
         }
         return prefix.length() <= MAX_PREFIX && prefix.matches(Topic.LEGAL_CHARS + "+")
                 ? Optional.empty()
                 : error(
                         Errors.INVALID_TOPIC_EXCEPTION,
-                        "No topic's name begins with " + prefix + ": names have up to " + MAX_PREFIX
+                        "Invalid topic prefix " + prefix + ": topic names consist of at most " + MAX_PREFIX
                                 + " letters, digits, '.', '_' and '-'.");
     }
 

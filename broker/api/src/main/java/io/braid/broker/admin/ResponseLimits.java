@@ -30,7 +30,7 @@ public final class ResponseLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseLimits.class);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Their clients retry after {@link Errors#COORDINATOR_LOAD_IN_PROGRESS}, but not after a timeout. */
+    /** APIs whose clients retry after {@link Errors#COORDINATOR_LOAD_IN_PROGRESS}, but not after a timeout. */
     private static final BitSet OF_COORDINATORS = keys(
             ApiKeys.OFFSET_FETCH.id,
             ApiKeys.DESCRIBE_GROUPS.id,
@@ -59,7 +59,10 @@ public final class ResponseLimits {
             PageApis.ACLS,
             PageApis.QUOTAS);
 
-    /** Their handlers keep the response within the limits: it is too large to measure twice, or reports changes that have been made. */
+    /**
+     * APIs whose handlers enforce the limits themselves, because the response is too large to measure twice or reports
+     * completed changes.
+     */
     private static final BitSet SELF_LIMITED =
             keys(ApiKeys.METADATA.id, ApiKeys.CREATE_TOPICS.id, ApiKeys.DELETE_ACLS.id);
 

@@ -11,7 +11,10 @@ import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClust
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** DescribeCluster (KIP-700): the brokers, the fenced ones too when asked (KIP-1073). Controllers have no endpoint here. */
+/**
+ * Handles DescribeCluster (KIP-700): lists the brokers, including fenced ones on request (KIP-1073). Controller
+ * endpoints are not supported.
+ */
 public final class DescribeClusterHandler
         implements AnsweringHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
 

@@ -23,11 +23,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * DescribeTopicPartitions (KIP-966): topics and their partitions in the order of their names, a page at a time. The
- * request says where the page begins and how many partitions it may hold; the answer where the next one begins.
+ * Handles DescribeTopicPartitions (KIP-966): returns a page of topics and partitions, ordered by name. The request has
+ * a cursor and a partition limit, and the response has the next cursor.
  *
- * <p>A page costs its own size, whatever the number of topics (see {@link SortedTopicNames}). There are no eligible
- * leader replicas: the fields are empty lists.
+ * <p>The cost of a page depends on its size, not on the number of topics (see {@link SortedTopicNames}). Eligible
+ * leader replicas are not supported, so those fields are empty lists.
  */
 public final class DescribeTopicPartitionsHandler
         implements AnsweringHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
@@ -39,9 +39,9 @@ public final class DescribeTopicPartitionsHandler
     private final SortedTopicNames allNames;
 
     /**
-     * @param allNames kept for all handlers that go through topics by their names
-     * @param maxPartitions the most partitions in a page: {@code max.request.partition.size.limit}
-     * @param background answers requests for all topics
+     * @param allNames shared by all handlers that iterate over topics by name
+     * @param maxPartitions {@code max.request.partition.size.limit}, the limit per page
+     * @param background serves requests for all topics
      */
     public DescribeTopicPartitionsHandler(
             ListenerViews views,
@@ -93,8 +93,8 @@ public final class DescribeTopicPartitionsHandler
     }
 
     /**
-     * @param names in order, beginning with the first topic of the page
-     * @param skipMissing whether names without a topic are left out (they were deleted meanwhile) or answered as errors
+     * @param names sorted, starting with the first topic of the page
+     * @param skipMissing whether to omit missing topics, which were just deleted, instead of returning errors
      */
     private DescribeTopicPartitionsResponseData page(
             Caller caller,

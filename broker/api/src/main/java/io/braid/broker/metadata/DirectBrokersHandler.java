@@ -16,20 +16,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** DirectBrokers: where clients of a gateway may try to reach the brokers themselves. Thread-safe. */
+/**
+ * Handles DirectBrokers: returns the addresses at which a gateway's clients may try to reach the brokers directly.
+ * Thread-safe.
+ */
 public final class DirectBrokersHandler implements ApiHandler {
     private final MetadataSource metadata;
     private final WatchAnswers answers;
     private final Map<String, String> direct;
 
-    /** @param direct by the name of a gateway that of the listener whose addresses are told */
+    /** @param direct maps each gateway listener to the listener whose addresses are returned */
     public DirectBrokersHandler(MetadataSource metadata, Authorizer authorizer, Map<String, String> direct) {
         this.metadata = metadata;
         this.answers = new WatchAnswers(authorizer);
         this.direct = Map.copyOf(direct);
     }
 
-    /** As the node's listeners are configured. */
+    /** Returns the mapping from gateway listeners to direct listeners in the node's configuration. */
     public static Map<String, String> listeners(NodeConfig config) {
         return config.listeners().clients().stream()
                 .collect(Collectors.toMap(Listener::name, listener -> ListenerConfig.of(config.values(), listener)

@@ -15,29 +15,29 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The brokers and shards of one image as the clients of one listener see them: the part of a Metadata answer that all
- * partitions of a shard have in common. It is as large as the shard table, whatever the number of partitions.
+ * The brokers and shards of one image as the clients of one listener see them. Holds the part of a Metadata response
+ * that all partitions of a shard share, so its size depends on the number of shards, not partitions.
  *
- * <p>Immutable, readiness of the shards included: a response that is made in several passes says the same in each.
+ * <p>Immutable, including shard readiness, so a response that is built in several passes is consistent.
  */
 final class ListenerView {
 
-    /** No broker. */
+    /** The id that represents no broker. */
     static final int NONE = -1;
 
     /**
-     * A broker that is alive and has the listener.
+     * A broker that has the listener.
      *
-     * @param rack null when the broker names none
+     * @param rack null if the broker has none
      */
     record Node(int id, String host, int port, String rack, boolean fenced) {}
 
     /**
-     * What all partitions of a shard answer.
+     * The metadata that all partitions of a shard share.
      *
-     * @param leader the broker to send writes to, {@link #NONE} when there is none that accepts them
-     * @param error why there is no leader to name, {@link Errors#NONE} when there is one
-     * @param offline those of {@code replicas} that are fenced, unknown or without the listener
+     * @param leader the broker to send writes to, or {@link #NONE} if no broker accepts them
+     * @param error why there is no leader, or {@link Errors#NONE}
+     * @param offline the replicas that are fenced, unknown or lack the listener
      */
     record Shard(
             int leader,
@@ -56,12 +56,10 @@ final class ListenerView {
     private final Int2ObjectHashMap<Shard> shards = new Int2ObjectHashMap<>();
     private final List<Led> led = new ArrayList<>();
 
-    /** A shard that this broker leads, and whether it accepted writes when the view was made. */
+    /** A shard that this broker leads, and whether it accepted writes when the view was created. */
     private record Led(int shardId, int leaderEpoch, boolean ready) {}
 
-    /**
-     * @param nodeId this broker: readiness is asked for the shards that it leads
-     */
+    /** @param nodeId this broker's id; readiness is checked for the shards that it leads */
     ListenerView(ClusterImage image, String listener, int nodeId, ShardReadiness readiness) {
         this.image = image;
         this.listener = listener;
@@ -81,7 +79,7 @@ final class ListenerView {
         }
     }
 
-    /** What clients see of which one node stands for the cluster. */
+    /** Creates the view for clients of a gateway, where one node represents the cluster. */
     ListenerView(ClusterImage image, GatewayView.Node node) {
         this.image = image;
         this.listener = "";
@@ -91,7 +89,10 @@ final class ListenerView {
         }
     }
 
-    /** It leads what has a leader, whether that accepts writes yet or not: it waits for that. */
+    /**
+     * The gateway appears as the leader of every shard that has one, even if that is not ready yet, because the gateway
+     * waits for it.
+     */
     private Shard view(ShardImage shard, GatewayView.Node node) {
         int leader = shard.leader();
         boolean led = image.broker(leader).filter(broker -> !broker.fenced()).isPresent();
@@ -111,7 +112,7 @@ final class ListenerView {
         return image;
     }
 
-    /** Whether every shard that this broker leads is as ready as it was when the view was made. */
+    /** Returns whether the readiness of this broker's shards is unchanged since the view was created. */
     boolean agreesWith(ShardReadiness readiness) {
         for (Led shard : led) {
             if (readiness.acceptsWrites(shard.shardId(), shard.leaderEpoch()) != shard.ready()) {
@@ -121,12 +122,12 @@ final class ListenerView {
         return true;
     }
 
-    /** The brokers to connect to, by id. */
+    /** Returns the unfenced brokers, ordered by id. */
     List<Node> aliveNodes() {
         return nodes(false);
     }
 
-    /** The brokers that have the listener, by id; the fenced ones too when asked. */
+    /** Returns the brokers that have the listener, ordered by id. */
     List<Node> nodes(boolean includeFenced) {
         List<Node> found = new ArrayList<>(nodes.size());
         for (Node node : nodes.values()) {
@@ -143,7 +144,7 @@ final class ListenerView {
         return node != null && !node.fenced();
     }
 
-    /** The broker that answers for the controller towards clients: any that is alive, {@link #NONE} without one. */
+    /** Returns the broker to advertise as the controller: any live broker, or {@link #NONE}. */
     int controllerId(int preferred) {
         if (isAlive(preferred)) {
             return preferred;

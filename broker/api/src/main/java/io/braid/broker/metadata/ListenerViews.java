@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The newest {@link ListenerView} of each listener, made anew when the image or the readiness of a shard has changed.
- * Safe for any thread.
+ * Caches the {@link ListenerView} of each listener, and rebuilds it when the image or a shard's readiness changes.
+ * Thread-safe.
  */
 public final class ListenerViews {
 
@@ -19,9 +19,9 @@ public final class ListenerViews {
     private final Map<String, ListenerView> byListener = new ConcurrentHashMap<>();
 
     /**
-     * @param nodeId this broker
-     * @param readiness what this broker says of the shards that it leads
-     * @param gateways the listeners whose clients see one node
+     * @param nodeId this broker's id
+     * @param readiness reports whether the shards that this broker leads accept writes
+     * @param gateways the listeners whose clients see a single node
      */
     public ListenerViews(int nodeId, MetadataSource metadata, ShardReadiness readiness, GatewayView gateways) {
         this.nodeId = nodeId;
@@ -30,17 +30,16 @@ public final class ListenerViews {
         this.gateways = gateways;
     }
 
-    /** The newest image of this broker. */
+    /** Returns this broker's latest image. */
     ClusterImage image() {
         return metadata.image();
     }
 
-    /** This broker's id. */
     int nodeId() {
         return nodeId;
     }
 
-    /** What clients of {@code listener} are to see now. */
+    /** Returns the current view for clients of {@code listener}. */
     ListenerView of(String listener) {
         ClusterImage image = metadata.image();
         ListenerView view = byListener.get(listener);

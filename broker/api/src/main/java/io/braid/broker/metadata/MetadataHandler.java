@@ -32,14 +32,15 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Metadata: the brokers, and topics with their partitions' leaders, replicas and in-sync replicas, each partition with
- * what its shard has. By name, by id (version 12 on), or all; a name that does not exist is created when the client and
- * the broker both allow it, and the answer waits for it. If the response would be too large, its widest topics get
- * {@link Errors#POLICY_VIOLATION} instead of partitions, so clients can still list all topics and use the others.
+ * Handles Metadata: returns the brokers, and each partition's leader, replicas and in-sync replicas, which are those of
+ * its shard. Topics are requested by name, by id (from version 12), or all together. A missing topic is auto-created if
+ * both the client and the broker allow it, and the response waits for the creation. If the response would be too large,
+ * its widest topics get {@link Errors#POLICY_VIOLATION} instead of partitions, so clients can still list all topics and
+ * use the others.
  *
- * <p>A leader is named only when it accepts writes (see {@link ShardReadiness}). Since every answer, and every hint in
- * the answers of the data path (KIP-951), comes from the one image of this broker, Metadata never lags behind an epoch
- * that the broker has announced.
+ * <p>A leader is advertised only once it accepts writes (see {@link ShardReadiness}). Responses and the leader hints of
+ * the data path (KIP-951) come from the same image, so Metadata never lags behind an epoch that this broker has
+ * announced.
  */
 public final class MetadataHandler implements ChargingHandler<MetadataRequestData, MetadataResponseData> {
 
@@ -47,9 +48,9 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     private static final short FIRST_VERSION_WITH_OPERATIONS = 8;
     private static final short LAST_VERSION_WITH_CLUSTER_OPERATIONS = 10;
 
-    /** Partitions up to which an answer is made on the event loop: some 0.5 ms. */
+    /** Responses up to this many partitions are built on the event loop, which takes about 0.5 ms. */
     private static final int SMALL_PARTITIONS = 20_000;
-    /** How long an answer waits for topics to be created; after that it says that they are unknown as yet. */
+    /** The time that a response waits for auto-creation before it reports the topics as unknown. */
     private static final long CREATE_WAIT_MS = 5_000;
 
     private final ListenerViews views;
@@ -59,9 +60,9 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     private final Executor background;
 
     /**
-     * @param autoCreator creates the topics that are missing
-     * @param autoCreate whether a name may be created so: {@code auto.create.topics.enable} of a rule or of this broker
-     * @param background answers requests for so much that an event loop would be held up
+     * @param autoCreator creates missing topics
+     * @param autoCreate tests {@code auto.create.topics.enable} for a name, as set by a prefix rule or this broker
+     * @param background serves requests that are too large for an event loop
      */
     public MetadataHandler(
             ListenerViews views,
@@ -124,7 +125,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         return request.topics() == null || (version == 0 && request.topics().isEmpty());
     }
 
-    /** Versions 10 and 11 have the fields of a request by id, but not the meaning. */
+    /** Versions 10 and 11 have a topic id field, but do not support lookup by id. */
     private static boolean isValid(short version, MetadataRequestData request) {
         return version >= FIRST_VERSION_WITH_IDS
                 ? request.topics().stream()
@@ -186,7 +187,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
 
     // ---- by name
 
-    /** The names that do not exist and may be created. */
+    /** Returns the missing topics that may be auto-created. */
     private Set<String> missingToCreate(Caller caller, MetadataRequestData request, Collection<String> names) {
         Set<String> missing = new LinkedHashSet<>();
         if (!request.allowAutoTopicCreation()) {
@@ -204,9 +205,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         return missing;
     }
 
-    /**
-     * @param failures why names were not created, for those for which it was tried in vain
-     */
+    /** @param failures the errors of failed auto-creations, by name */
     private MetadataResponseData topicsByName(
             Caller caller,
             short version,
@@ -241,7 +240,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         return response;
     }
 
-    // ---- parts of an answer
+    // ---- building the response
 
     private <K> List<TopicImage> visible(Caller caller, Collection<K> keys, Function<K, Optional<TopicImage>> find) {
         List<TopicImage> topics = new ArrayList<>(keys.size());
@@ -265,7 +264,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         return maxPartitions;
     }
 
-    /** The answer without topics. */
+    /** Returns the response without its topics. */
     private MetadataResponseData frame(Caller caller, short version, MetadataRequestData request, ListenerView view) {
         MetadataResponseData response = new MetadataResponseData()
                 .setClusterId(view.image().clusterId())

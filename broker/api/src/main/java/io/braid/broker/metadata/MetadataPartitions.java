@@ -10,11 +10,11 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The partitions of a topic in a Metadata response, made from the placement and the shard table while they are
- * encoded: a topic of any size costs the encoder's output and nothing else.
+ * The partitions of a topic in a Metadata response, generated from the placement and the shard table during encoding. A
+ * topic of any size therefore needs no memory beyond the encoder's output.
  *
- * <p>Immutable. {@link #get} makes an object of its own; an iterator reuses one object for all elements, which is what
- * the generated encoders need, and no more.
+ * <p>Immutable. {@link #get} creates a new object, but an iterator reuses one object for all elements, which is
+ * sufficient for the generated encoders.
  */
 final class MetadataPartitions extends AbstractList<MetadataResponsePartition> implements RandomAccess {
 
@@ -76,7 +76,7 @@ final class MetadataPartitions extends AbstractList<MetadataResponsePartition> i
                 .setOfflineReplicas(shard.offline());
     }
 
-    /** Versions before 6 do not know LISTENER_NOT_FOUND, and version 0 flags replicas that it leaves out. */
+    /** Versions before 6 do not support LISTENER_NOT_FOUND, and version 0 reports an error if it omits replicas. */
     private Errors errorOf(ListenerView.Shard shard, boolean somethingLeftOut) {
         if (shard.error() == Errors.LISTENER_NOT_FOUND && version < 6) {
             return Errors.LEADER_NOT_AVAILABLE;

@@ -3,7 +3,7 @@ package io.braid.broker.metadata;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** Ids of shards, each once, in four bytes each. Immutable. */
+/** A set of shard ids that uses four bytes per id. Immutable. */
 public final class ShardIds {
     static final ShardIds NONE = new ShardIds(new int[0]);
 
@@ -29,7 +29,7 @@ public final class ShardIds {
         return Arrays.binarySearch(sorted, id) >= 0;
     }
 
-    /** In order. */
+    /** Returns the ids in ascending order. */
     IntStream stream() {
         return Arrays.stream(sorted);
     }

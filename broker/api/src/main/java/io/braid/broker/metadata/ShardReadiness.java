@@ -1,16 +1,16 @@
 package io.braid.broker.metadata;
 
-/** What this broker can say of the shards that it leads. */
+/** Reports whether the shards that this broker leads accept writes. */
 @FunctionalInterface
 public interface ShardReadiness {
 
-    /** Every shard is ready as soon as it has a leader. */
+    /** Treats every shard as ready as soon as it has a leader. */
     ShardReadiness ALWAYS = (shardId, leaderEpoch) -> true;
 
     /**
-     * Whether this broker, as the leader of shard {@code shardId} in {@code leaderEpoch}, accepts writes now. Metadata
-     * names a leader only when it does, so that a producer that starts at once does not lose its first batch
-     * (KAFKA-15591). Never blocks; any thread.
+     * Returns whether this broker accepts writes as the leader of {@code shardId} in {@code leaderEpoch}. Metadata
+     * advertises a leader only when it does, so that a producer that starts immediately does not lose its first batch
+     * (KAFKA-15591). Thread-safe and non-blocking.
      */
     boolean acceptsWrites(int shardId, int leaderEpoch);
 }

@@ -10,18 +10,18 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * A Metadata response whose topics are made while it is encoded, once for its size and once for its bytes, and never
- * exist together: the answer to "all topics" of a cluster with a million of them costs its encoded size and no more.
+ * A Metadata response whose topics are generated during encoding, once for the size and once for the bytes, and are
+ * never all in memory. A response with a million topics therefore costs only its encoded size.
  *
- * <p>The bytes are those of the generated class. Everything around the topics is encoded by it, with no topics, and cut
- * where they belong: the topics are followed by fields of fixed size only.
+ * <p>The bytes equal those of the generated class. That class encodes the response without topics, and the result is
+ * split where the topics belong, which works because only fixed-size fields follow them.
  *
- * <p>For encoding only: {@link #topics()} is empty. Immutable as long as the topics come out the same each time, which
- * they do when they are made from an image.
+ * <p>For encoding only: {@link #topics()} is empty. Immutable as long as every iteration yields the same topics, as it
+ * does when they come from an image.
  */
 final class StreamedMetadataResponse extends MetadataResponseData {
 
-    /** Topics whose encoded strings are held at a time. */
+    /** The number of topics whose encoded strings are cached at a time. */
     private static final int CHUNK = 64;
 
     private final int topicCount;
@@ -99,7 +99,10 @@ final class StreamedMetadataResponse extends MetadataResponseData {
         return isFlexible(version) ? ByteUtils.sizeOfUnsignedVarint(count + 1) : Integer.BYTES;
     }
 
-    /** What follows the topics: cluster operations (8 to 10), the error code (13 on), an empty set of tagged fields. */
+    /**
+     * Returns the size of the fields after the topics: cluster operations (versions 8 to 10), the error code (from 13)
+     * and empty tagged fields.
+     */
     private static int tailSize(short version) {
         return (version >= 8 && version <= 10 ? Integer.BYTES : 0)
                 + (version >= 13 ? Short.BYTES : 0)

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a metadata watch is answered. Stateless; any thread. */
+/** Builds the responses to metadata watches. Stateless. */
 public final class WatchAnswers {
     private static final int NO_LEADER = -1;
 
@@ -28,14 +28,14 @@ public final class WatchAnswers {
         this.authorizer = authorizer;
     }
 
-    /** Whether a change matters to a watch on these topics, whose shards are the scope. */
+    /** Returns whether a change affects a watch on these topics, whose shards are in {@code scope}. */
     public static boolean concerns(WatchHistory.Difference difference, Set<String> topics, WatchScope scope) {
         return !difference.brokers().isEmpty()
                 || difference.shards().stream().anyMatch(scope::contains)
                 || difference.topics().stream().anyMatch(topics::contains);
     }
 
-    /** Those of the topics that the caller may know of: of the others, not even a change shows. */
+    /** Returns the topics that the caller may describe. Not even changes to the others are revealed. */
     List<String> visible(Caller caller, List<String> topics) {
         return topics.stream()
                 .filter(name -> authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name))
@@ -43,9 +43,10 @@ public final class WatchAnswers {
     }
 
     /**
-     * The answer as of an image.
+     * Builds the response for an image.
      *
-     * @param difference what changed since the request's version; empty when that is not known, or it has none
+     * @param difference the changes since the request's version; empty if they are unknown or the request has no
+     *     version
      */
     public MetadataWatchResponse answer(
             Caller caller,
@@ -107,9 +108,9 @@ public final class WatchAnswers {
     }
 
     /**
-     * All shards of the topics that are told of, and of those of the other topics the changed ones.
+     * Returns all shards of the topics in the response, and the changed shards of the other watched topics.
      *
-     * @param told the shards of the topics that are told of
+     * @param told the shards of the topics in the response
      */
     private static List<MetadataWatchResponse.Shard> shards(
             ClusterImage image, List<String> known, WatchScope told, Optional<WatchHistory.Difference> difference) {
@@ -131,7 +132,7 @@ public final class WatchAnswers {
         return shards;
     }
 
-    /** A leader that was fenced is named no more, although its shard may not have changed. */
+    /** A fenced leader is no longer advertised, although its shard may not have changed. */
     private static boolean isLedByOneOf(Set<Integer> brokers, ShardImage shard) {
         return !brokers.isEmpty() && brokers.contains(shard.leader());
     }
@@ -141,7 +142,7 @@ public final class WatchAnswers {
         return new MetadataWatchResponse.Shard(shard.id(), alive ? shard.leader() : NO_LEADER, shard.leaderEpoch());
     }
 
-    /** Where a broker is reached on the caller's listener, if it is alive. */
+    /** Returns a broker's address on the caller's listener, unless the broker is fenced. */
     private static Optional<MetadataWatchResponse.Broker> reached(Caller caller, BrokerImage broker) {
         return broker.fenced()
                 ? Optional.empty()

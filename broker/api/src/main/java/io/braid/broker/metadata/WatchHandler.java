@@ -23,19 +23,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * MetadataWatch, Braid's own: tells clients of changes to the topics they use and to the shards these are in, as the changes
- * are applied here. One watch waits for each connection; a further one ends its wait.
+ * Handles Braid's MetadataWatch API, which notifies clients of changes to their topics and shards as this broker
+ * applies them. Each connection has at most one waiting watch; a new one completes the previous one.
  *
- * <p>Thread-safe; what waits is owned by its connection's event loop.
+ * <p>Thread-safe. A waiting watch is owned by its connection's event loop.
  */
 public final class WatchHandler implements ApiHandler {
-    /** Topics that all watches which wait may name together; beyond it a client is asked to try elsewhere. */
+    /**
+     * The maximum total number of topics in waiting watches. Beyond it, clients get an error and try another broker.
+     */
     static final int MAX_WAITING_TOPICS = 2_000_000;
 
     private static final int MAX_NAME_LENGTH = 249;
-    /** Topics up to which an answer is made on the event loop. */
+    /** Responses up to this many topics are built on the event loop. */
     private static final int FEW_TOPICS = 1_000;
-    /** How long a client waits that has seen something newer than this broker. */
+    /** The maximum wait of a client that has newer metadata than this broker. */
     private static final int LAG_WAIT_MS = 1_000;
 
     private final MetadataSource metadata;
@@ -46,7 +48,7 @@ public final class WatchHandler implements ApiHandler {
     private final AtomicInteger waitingTopics = new AtomicInteger();
     private volatile boolean stopped;
 
-    /** @param background makes answers that would hold up an event loop */
+    /** @param background builds responses that would block an event loop */
     public WatchHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.metadata = metadata;
         this.background = background;
@@ -54,13 +56,13 @@ public final class WatchHandler implements ApiHandler {
         metadata.onImage(this::onImage);
     }
 
-    /** The watch of one connection that waits, if one does. Owned by the connection's event loop. */
+    /** The waiting watch of one connection, if any. Owned by the connection's event loop. */
     private final class Watcher {
         private final ConnectionState connection;
         private Optional<RequestContext> parked = Optional.empty();
-        private Future<?> deadline; // of what is parked
+        private Future<?> deadline; // the timeout of the parked request
         private int topics;
-        // what it waits for, for any thread
+        // the watched topics and shards; read by any thread
         private volatile Set<String> names = Set.of();
         private volatile WatchScope scope = WatchScope.of(ClusterImage.EMPTY, List.of());
 
@@ -78,10 +80,10 @@ public final class WatchHandler implements ApiHandler {
             parked = Optional.of(ctx);
             waiting.add(this);
             deadline = connection.eventLoop().schedule(() -> end(ctx), waitMs, TimeUnit.MILLISECONDS);
-            look(); // what came between the look and the park was not told to it
+            look(); // a change may have arrived between the first check and parking
         }
 
-        /** Answers what is parked, as it is. */
+        /** Completes the parked request, even without changes. */
         void end() {
             parked.ifPresent(this::end);
         }
@@ -93,7 +95,7 @@ public final class WatchHandler implements ApiHandler {
             }
         }
 
-        /** Answers what is parked, if there is something to say. */
+        /** Completes the parked request if there are changes. */
         void look() {
             parked.ifPresent(ctx -> {
                 if (stopped || isNews(ctx, state(request(ctx)))) {
@@ -112,7 +114,7 @@ public final class WatchHandler implements ApiHandler {
         void lookSoon() {
             try {
                 connection.eventLoop().execute(this::look);
-            } catch (RejectedExecutionException e) { // the node stops
+            } catch (RejectedExecutionException e) { // the node is stopping
                 waiting.remove(this);
             }
         }
@@ -172,7 +174,7 @@ public final class WatchHandler implements ApiHandler {
         return !name.isEmpty() && name.length() <= MAX_NAME_LENGTH;
     }
 
-    /** Whether there is something to tell whoever sent the request. */
+    /** Returns whether there are changes to report for the request. */
     private boolean isNews(RequestContext ctx, WatchHistory.State state) {
         MetadataWatchRequest request = request(ctx);
         if (request.afterVersion() > state.image().version()) {
@@ -203,7 +205,7 @@ public final class WatchHandler implements ApiHandler {
         try {
             background.execute(task);
         } catch (RejectedExecutionException e) {
-            ctx.close("too many large requests under way");
+            ctx.close("too many large requests in flight");
         }
     }
 
@@ -216,12 +218,12 @@ public final class WatchHandler implements ApiHandler {
         }
     }
 
-    /** Watches that wait; any thread. */
+    /** Returns the number of waiting watches. Callable from any thread. */
     public int waiting() {
         return waiting.size();
     }
 
-    /** Answers everything that waits, and lets nothing wait any more: the node stops. */
+    /** Completes all waiting watches and prevents further waits, because the node is stopping. */
     public void stop() {
         stopped = true;
         waiting.forEach(Watcher::lookSoon);

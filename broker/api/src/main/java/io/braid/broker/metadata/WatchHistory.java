@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the last changes of the metadata concerned, so that a client which knows a version can be told what differs. Bounded by
- * the number of changes and of the things in them; who knows nothing so recent is told everything. Thread-safe.
+ * The recent metadata changes, from which a client with a known version receives a delta. Bounded by the number of
+ * changes and of their entries; a client with an older version receives the full state. Thread-safe.
  */
 public final class WatchHistory {
     static final int MAX_CHANGES = 1_024;
     static final int MAX_THINGS = 100_000;
 
     /**
-     * What differs between two versions.
+     * The difference between two versions.
      *
-     * @param brokers ids of those that came, went or moved
+     * @param brokers the ids of the brokers that were added, removed or changed
      */
     public record Difference(ShardIds shards, Set<String> topics, Set<Integer> brokers) {
         private static final Difference NOTHING = new Difference(ShardIds.NONE, Set.of(), Set.of());
@@ -33,9 +33,9 @@ public final class WatchHistory {
     }
 
     /**
-     * The newest image, and what changed up to it.
+     * The latest image and the changes that led to it.
      *
-     * @param difference empty when it is not known any more: then all is to be told
+     * @param difference empty if the changes are no longer known, so the full state must be sent
      */
     public record State(ClusterImage image, Optional<Difference> difference) {}
 
@@ -43,22 +43,22 @@ public final class WatchHistory {
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private int things;
-    private long from = -1; // what came after this version is known; -1 when nothing is
-    private Optional<ClusterImage> newest = Optional.empty(); // that the changes lead to
+    private long from = -1; // the changes after this version are known; -1 if none are
+    private Optional<ClusterImage> newest = Optional.empty(); // the image after the last change
 
-    /** What differs between two images. */
+    /** Returns the difference between two images. */
     public static Difference between(ClusterImage before, ClusterImage after) {
         return difference(after.changesSince(before));
     }
 
-    /** The metadata went from one image to the next; in order. */
+    /** Records the transition from one image to the next. Must be called in order. */
     public Difference add(ClusterImage before, ClusterImage after) {
         Difference difference = between(before, after);
         add(before, after, difference);
         return difference;
     }
 
-    /** As {@link #add(ClusterImage, ClusterImage)}, where the difference is known already. */
+    /** Like {@link #add(ClusterImage, ClusterImage)}, with a precomputed difference. */
     public synchronized void add(ClusterImage before, ClusterImage after, Difference difference) {
         newest = Optional.of(after);
         if (from < 0 || difference.things() > MAX_THINGS) {
@@ -78,9 +78,9 @@ public final class WatchHistory {
     }
 
     /**
-     * What changed after a version.
+     * Returns the changes after a version.
      *
-     * @param atStart the image to answer with as long as nothing changed since the start of the node
+     * @param atStart the image to use if nothing has changed since the node started
      */
     public synchronized State since(long afterVersion, ClusterImage atStart) {
         ClusterImage image = newest.orElse(atStart);

@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
 /**
- * The shards that hold the partitions of some topics: what a client that uses these has to know of. A bit for each shard of
- * the pools concerned. Immutable.
+ * The shards that hold the partitions of some topics, which a client of these topics must know. Uses one bit per shard
+ * of the affected pools. Immutable.
  */
 public final class WatchScope {
     private final Map<Integer, BitSet> pools = new TreeMap<>();
 
     private WatchScope() {}
 
-    /** Of those of the topics that there are. */
+    /** Returns the scope of the topics, ignoring those that do not exist. */
     public static WatchScope of(ClusterImage image, Iterable<String> topics) {
         WatchScope scope = new WatchScope();
         for (String name : topics) {
@@ -59,7 +59,7 @@ public final class WatchScope {
         return shards != null && shards.get(ShardImage.index(shard));
     }
 
-    /** Every shard of it, by id. */
+    /** Visits the shard ids in ascending order. */
     public void forEach(IntConsumer action) {
         pools.forEach((pool, shards) -> shards.stream().forEach(index -> action.accept(ShardImage.id(pool, index))));
     }

@@ -18,11 +18,11 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTo
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DeleteRecords (versions 0 to 2): moves the log start of partitions; -1 means up to the high watermark. Answered once the
- * entries that do it are committed, or the client's time is over.
+ * Handles DeleteRecords (versions 0 to 2): advances the log start offset of partitions, where -1 means the high
+ * watermark. Responds once the change is committed or the request times out.
  *
- * <p>The cluster's own topics keep their records, whose loss would be that of committed offsets, and so do topics that are only
- * compacted: the last record of each key is their point. Thread-safe.
+ * <p>Rejects internal topics, which would lose committed offsets, and compact-only topics, which must keep the last
+ * record of each key. Thread-safe.
  */
 public final class DeleteRecordsHandler
         implements AnsweringHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
@@ -31,13 +31,13 @@ public final class DeleteRecordsHandler
     private final PartitionLookup lookup;
     private final BiFunction<ClusterImage, TopicImage, TopicSettings> settings;
 
-    /** @param settings the effective settings of a topic */
+    /** @param settings returns the effective settings of a topic */
     public DeleteRecordsHandler(PartitionLookup lookup, BiFunction<ClusterImage, TopicImage, TopicSettings> settings) {
         this.lookup = lookup;
         this.settings = settings;
     }
 
-    /** What became of one partition. */
+    /** The result for one partition. */
     private record Outcome(Errors error, long lowWatermark) {
         static Outcome refused(Errors error) {
             return new Outcome(error, -1);

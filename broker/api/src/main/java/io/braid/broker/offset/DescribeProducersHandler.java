@@ -19,8 +19,8 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeProducers: the idempotent producers that partitions know (KIP-664), as any of their replicas has them. The shard's thread only
- * takes a snapshot; a reader thread goes through it. Thread-safe.
+ * Handles DescribeProducers (KIP-664): returns the idempotent producers of partitions, from any replica. The shard's
+ * thread only takes a snapshot, and a reader thread scans it. Thread-safe.
  */
 public final class DescribeProducersHandler
         implements AnsweringHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
@@ -55,7 +55,7 @@ public final class DescribeProducersHandler
         return answer;
     }
 
-    /** Why no topic can have this name; empty when one can. */
+    /** Returns why a topic name is invalid, or "" if it is valid. */
     private static String whyInvalid(String topic) {
         try {
             Topic.validate(topic);

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ListOffsets (versions 1 to 11): earliest, latest, by timestamp, of the largest timestamp (KIP-734), and the variants of
- * tiered storage (KIP-405, KIP-1005), of which there is none: all data is local. Thread-safe.
+ * Handles ListOffsets (versions 1 to 11): earliest, latest, by timestamp, and maximum timestamp (KIP-734). Also accepts
+ * the tiered storage variants (KIP-405, KIP-1005), although all data is local. Thread-safe.
  */
 public final class ListOffsetsHandler implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
@@ -96,7 +96,7 @@ public final class ListOffsetsHandler implements ApiHandler {
         };
     }
 
-    /** Whether it asks for what only tiered storage has: data that was uploaded, or waits to be. */
+    /** Returns whether the timestamp selects data that tiered storage has uploaded or will upload. */
     private static boolean isTiered(long timestamp) {
         return timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD;
     }
@@ -124,7 +124,8 @@ public final class ListOffsetsHandler implements ApiHandler {
             try {
                 found = find(a, committed);
                 if (found.equals(UNKNOWN) && !a.snapshot.settled() && !isTiered(a.request.timestamp())) {
-                    a.error = Errors.OFFSET_NOT_AVAILABLE; // it may be among what is not known to be committed yet
+                    a.error = Errors.OFFSET_NOT_AVAILABLE; // the offset may be among records not yet known to be
+                    // committed
                 } else if (a.request.timestamp() == LATEST
                         && a.request.query().isPresent()
                         && a.snapshot.view().orElse(null) instanceof ViewedLog log) {
@@ -132,7 +133,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                     found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
             } catch (SegmentGoneException e) {
-                a.error = Errors.OFFSET_NOT_AVAILABLE; // retention was faster; the client asks again
+                a.error = Errors.OFFSET_NOT_AVAILABLE; // retention deleted the segment; the client retries
             } catch (IOException e) {
                 LOG.error("event=offset_lookup_failed topic={} partition={}", a.topic, a.partition, e);
                 a.error = Errors.KAFKA_STORAGE_ERROR;
@@ -165,14 +166,14 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static OffsetAndTimestamp find(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
         long what = a.request.timestamp();
         if (what == LATEST) {
-            // A new leader may not know yet what clients have seen (KIP-207).
+            // A new leader's high watermark may still lag behind what clients have seen (KIP-207).
             return !a.snapshot.settled()
                     ? UNKNOWN
                     : new OffsetAndTimestamp(end(a, committed), -1, a.snapshot.leaderEpoch());
         }
         if (what == EARLIEST || what == EARLIEST_LOCAL) {
-            // What moved the log start may be in the log of a new leader and not be committed: it may still be taken
-            // back.
+            // A new leader's log may hold an uncommitted change of the log start offset, which could still be
+            // truncated.
             return !a.snapshot.settled()
                     ? UNKNOWN
                     : new OffsetAndTimestamp(a.snapshot.logStartOffset(), -1, epochAtStart(a));

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * OffsetForLeaderEpoch (versions 2 to 4): where a leader epoch ends in a partition, so that a client notices a truncated
- * log (KIP-101, KIP-320). Thread-safe.
+ * Handles OffsetForLeaderEpoch (versions 2 to 4): returns the end offset of a leader epoch, so that clients can detect
+ * log truncation (KIP-101, KIP-320). Thread-safe.
  */
 public final class OffsetForLeaderEpochHandler implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetForLeaderEpochHandler.class);
@@ -61,7 +61,7 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
             try {
                 end = a.request < 0 ? UNKNOWN : a.snapshot.endOfEpoch(a.request).orElse(UNKNOWN);
             } catch (IOException | RuntimeException e) {
-                // The client asks again and again, and reads nothing of the partition meanwhile.
+                // The client retries indefinitely and cannot consume the partition until this succeeds.
                 LOG.error(
                         "event=epoch_lookup_failed topic={} partition={} epoch={}", a.topic, a.partition, a.request, e);
                 a.error = Errors.KAFKA_STORAGE_ERROR;

@@ -21,8 +21,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds partitions by topic name, takes their state on the threads of their shards, and goes on with it on a reader
- * thread, where a search may wait for a disk. Thread-safe.
+ * Resolves partitions by topic name, snapshots their state on their shards' threads, and continues on a reader thread,
+ * which may block on disk I/O. Thread-safe.
  */
 public final class PartitionLookup {
     private final Shards shards;
@@ -45,12 +45,12 @@ public final class PartitionLookup {
         return metadata.image();
     }
 
-    /** One partition that a request asks about. Owned by the request; filled in by the lookup. */
+    /** One partition of a request. Owned by the request and filled in by the lookup. */
     static final class Asked<T> {
         final String topic;
         final int partition;
         final int currentLeaderEpoch;
-        /** What else the request says of it. */
+        /** The API-specific request data for the partition. */
         final T request;
 
         Errors error = Errors.NONE;
@@ -69,13 +69,13 @@ public final class PartitionLookup {
         }
     }
 
-    /** Takes what a request needs of one partition; called on the thread of its shard. */
+    /** Captures the state that a request needs from one partition. Called on the shard's thread. */
     @FunctionalInterface
     interface Taking<T> {
         void take(Shards.Snapshots snapshots, Asked<T> asked);
     }
 
-    /** Finds each partition's shard, or leaves the error why it has none. Any thread. */
+    /** Sets each partition's shard or error. Callable from any thread. */
     <T> void locate(List<Asked<T>> asked, Caller caller, AclOperation operation) {
         ClusterImage now = metadata.image();
         for (Asked<T> a : asked) {
@@ -94,7 +94,10 @@ public final class PartitionLookup {
         }
     }
 
-    /** Locates the partitions, takes their snapshots as their leader, and runs {@code then} on a reader thread. Any thread. */
+    /**
+     * Locates the partitions, takes their snapshots as the leader, and runs {@code then} on a reader thread. Callable
+     * from any thread.
+     */
     <T> void look(List<Asked<T>> asked, Caller caller, AclOperation operation, Runnable then) {
         look(asked, caller, operation, this::takeAsLeader, then);
     }
@@ -103,7 +106,7 @@ public final class PartitionLookup {
         a.snapshot = ViewReader.look(shards, metadata::image, snapshots, a.found, a.partition, a.currentLeaderEpoch);
     }
 
-    /** The same with something else to be taken, the snapshot included. */
+    /** Like the other overload, but {@code taking} captures the state, which must include the snapshot. */
     <T> void look(List<Asked<T>> asked, Caller caller, AclOperation operation, Taking<T> taking, Runnable then) {
         locate(asked, caller, operation);
         if (isAhead(asked, metadata.image())) {

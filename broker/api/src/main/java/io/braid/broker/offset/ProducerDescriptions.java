@@ -12,13 +12,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Describes the producers of one partition after the other, until the answer is full. Owned by the request. */
+/** Describes the producers of one partition at a time until the response is full. Owned by the request. */
 final class ProducerDescriptions implements IntFunction<PartitionResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerDescriptions.class);
 
-    /** Of a partition with more, those with the greatest ids are described, which began last. */
+    /** If a partition has more producers, only the newest ones, which have the highest ids, are described. */
     static final int MAX_OF_PARTITION = 10_000;
-    /** Once an answer has as many, the partitions that are left get an error. */
+    /** Once a response has this many producers, the remaining partitions get an error. */
     static final int MAX_OF_ANSWER = 100_000;
 
     private static final int NONE = -1;
@@ -34,8 +34,8 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
     private int described;
 
     /**
-     * @param asked what each says of itself is why its topic's name is invalid, or nothing
-     * @param producers of those partitions that have any
+     * @param asked the partitions, whose request data is the error message for an invalid topic name, or ""
+     * @param producers the producers of each partition that has any
      */
     ProducerDescriptions(
             List<PartitionLookup.Asked<String>> asked, Map<PartitionLookup.Asked<String>, Known> producers) {
@@ -57,7 +57,7 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
             return failed(
                     partition,
                     Errors.INVALID_REQUEST,
-                    "the answer already describes " + described + " producers: ask for fewer partitions at once");
+                    "the response already describes " + described + " producers; request fewer partitions at a time");
         }
         PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
         try {

@@ -24,8 +24,9 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * WriteTxnMarkers: an operator ends what a producer has open in single partitions, whatever the coordinator knows of it ({@code kafka-transactions
- * abort}). The coordinator itself ends transactions by shard, in another way. Thread-safe.
+ * Handles WriteTxnMarkers, with which an operator ends a producer's open transaction in individual partitions,
+ * regardless of the coordinator's state ({@code kafka-transactions abort}). The coordinator itself does not use this
+ * API; it ends transactions per shard. Thread-safe.
  */
 public final class WriteTxnMarkersHandler
         implements AnsweringHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
@@ -59,7 +60,7 @@ public final class WriteTxnMarkersHandler
                 .thenApply(done -> response);
     }
 
-    /** A partition as a request names it. */
+    /** A partition identified by topic name. */
     private record Named(String topic, int partition) {}
 
     private CompletableFuture<Errors> end(WritableTxnMarker marker, Named named) {

@@ -1,7 +1,8 @@
 /**
- * Requests about single partitions: where one begins and ends, which offset a time or a leader epoch has, moving the
- * log start, and who has written to it.
+ * Handlers for requests about individual partitions: listing offsets by position, timestamp or leader epoch, deleting
+ * records, describing producers, and writing transaction markers.
  *
- * <p>{@link io.braid.broker.offset.PartitionLookup} is what they share: look on the shard's thread, search on a reader.
+ * <p>They share {@link io.braid.broker.offset.PartitionLookup}, which takes a snapshot on the shard's thread and
+ * searches it on a reader thread.
  */
 package io.braid.broker.offset;

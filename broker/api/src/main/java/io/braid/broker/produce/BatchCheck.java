@@ -7,17 +7,17 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides whether a batch may enter the log: its frame, its CRC, its records, its topic's rules.
+ * Validates a produced batch: its framing, CRC, records, and the topic's rules.
  *
- * <p>A batch costs its CRC and a look at the numbers around each key and value; a compressed one is unpacked for that. What the header says
- * of the records is then what they say themselves, so that whoever reads the log may go by headers alone. Stateless; any thread.
+ * <p>Validation computes the CRC and reads the varints around each key and value, decompressing the batch if necessary.
+ * The header of a valid batch agrees with its records, so readers of the log can rely on headers alone. Stateless.
  */
 final class BatchCheck {
     private static final int ZSTD = 4;
 
     private BatchCheck() {}
 
-    /** Whether the check must unpack the batch, which may take long: then it does not belong on an event loop. */
+    /** Returns whether validation must decompress or recompress the batch, which is too slow for an event loop. */
     static boolean mustUnpack(ByteBuffer records, BatchRules rules) {
         return records != null
                 && records.remaining() >= BatchHeader.SIZE
@@ -25,10 +25,10 @@ final class BatchCheck {
     }
 
     /**
-     * Checks one partition's records of a Produce request.
+     * Validates one partition's records in a Produce request.
      *
-     * @param records what the client sent, from position to limit, or null
-     * @param nowMs   wall-clock time, for the rules on timestamps
+     * @param records the client's bytes from position to limit, or null
+     * @param nowMs wall-clock time, for timestamp validation
      */
     static CheckedBatch check(ByteBuffer records, BatchRules rules, long nowMs) {
         Optional<CheckedBatch> badFrame = checkFrame(records);
@@ -40,10 +40,10 @@ final class BatchCheck {
         if (size > rules.maxBatchBytes()) {
             return CheckedBatch.refused(
                     Errors.MESSAGE_TOO_LARGE,
-                    "batch of " + size + " bytes, max.message.bytes=" + rules.maxBatchBytes());
+                    "the batch of " + size + " bytes exceeds max.message.bytes=" + rules.maxBatchBytes());
         }
         if (!BatchHeader.verifyCrc(records, at, size)) {
-            return CheckedBatch.refused(Errors.CORRUPT_MESSAGE, "the batch's CRC does not fit its bytes");
+            return CheckedBatch.refused(Errors.CORRUPT_MESSAGE, "the batch's CRC does not match its contents");
         }
         Optional<CheckedBatch> badHeader = checkHeader(records, at);
         if (badHeader.isPresent()) {
@@ -62,16 +62,17 @@ final class BatchCheck {
 
     private static Optional<CheckedBatch> checkFrame(ByteBuffer records) {
         if (records == null || !records.hasRemaining()) {
-            return invalid("no batch: exactly one is expected for each partition");
+            return invalid("the request has no batch for the partition; send exactly one");
         }
         if (records.remaining() < BatchHeader.LENGTH_PREFIX_SIZE + 5) {
-            return corrupt("batch is cut off");
+            return corrupt("the batch is truncated");
         }
         int at = records.position();
         byte magic = BatchHeader.magic(records, at);
         if (magic == 0 || magic == 1) {
             return Optional.of(CheckedBatch.refused(
-                    Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT, "record format " + magic + " is not supported, 2 is"));
+                    Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+                    "record format " + magic + " is not supported; use record format 2"));
         }
         if (magic != BatchHeader.MAGIC) {
             return corrupt("unknown record format " + magic);
@@ -79,10 +80,10 @@ final class BatchCheck {
         int length = BatchHeader.batchLength(records, at);
         if (length < BatchHeader.SIZE - BatchHeader.LENGTH_PREFIX_SIZE
                 || length > records.remaining() - BatchHeader.LENGTH_PREFIX_SIZE) {
-            return corrupt("batch length " + length + " does not fit the " + records.remaining() + " bytes sent");
+            return corrupt("batch length " + length + " is invalid for the " + records.remaining() + " bytes received");
         }
         if (length < records.remaining() - BatchHeader.LENGTH_PREFIX_SIZE) {
-            return invalid("more than one batch: exactly one is expected for each partition");
+            return invalid("the request has more than one batch for the partition; send exactly one");
         }
         return Optional.empty();
     }
@@ -91,7 +92,7 @@ final class BatchCheck {
         int count = BatchHeader.count(records, at);
         int lastDelta = BatchHeader.lastOffsetDelta(records, at);
         if (count <= 0 || lastDelta != count - 1) {
-            return invalid("record count " + count + " and last offset delta " + lastDelta + " do not fit");
+            return invalid("record count " + count + " does not match last offset delta " + lastDelta);
         }
         if (BatchHeader.isControl(records, at)) {
             return invalid("clients may not write control batches");
@@ -100,11 +101,11 @@ final class BatchCheck {
             return invalid("a transactional batch needs a producer id");
         }
         if (BatchHeader.compression(records, at) > ZSTD) {
-            return invalid("unknown codec " + BatchHeader.compression(records, at));
+            return invalid("unknown compression codec " + BatchHeader.compression(records, at));
         }
         if (BatchHeader.producerId(records, at) >= 0
                 && (BatchHeader.producerEpoch(records, at) < 0 || BatchHeader.baseSequence(records, at) < 0)) {
-            return invalid("a producer id needs an epoch and a sequence");
+            return invalid("a batch with a producer id needs a producer epoch and a base sequence");
         }
         return Optional.empty();
     }

@@ -3,15 +3,16 @@ package io.braid.broker.produce;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
- * What a topic asks of a batch. Immutable.
+ * A topic's rules for produced batches. Immutable.
  *
- * @param maxBatchBytes largest batch, as stored (max.message.bytes)
- * @param logAppendTime the broker sets the timestamps
- * @param timestampBeforeMaxMs how far a timestamp may lie in the past; {@link Long#MAX_VALUE} for any
- * @param timestampAfterMaxMs how far a timestamp may lie in the future; {@link Long#MAX_VALUE} for any
- * @param keysRequired compacted topics take no record without a key
- * @param codec the codec that batches are stored with, or null for the producer's
- * @param maxRecordBytes largest decompressed record of a compressed batch (max.decompressed.message.bytes)
+ * @param maxBatchBytes the maximum size of a stored batch (max.message.bytes)
+ * @param logAppendTime whether the broker sets the timestamps
+ * @param timestampBeforeMaxMs how far a timestamp may be in the past; {@link Long#MAX_VALUE} for no limit
+ * @param timestampAfterMaxMs how far a timestamp may be in the future; {@link Long#MAX_VALUE} for no limit
+ * @param keysRequired whether every record needs a key, as in compacted topics
+ * @param codec the codec of stored batches, or null to keep the producer's
+ * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
+ *     (max.decompressed.message.bytes)
  */
 public record BatchRules(
         int maxBatchBytes,
@@ -22,7 +23,7 @@ public record BatchRules(
         CompressionType codec,
         int maxRecordBytes) {
 
-    /** The most that the records of a batch may decompress to. It protects consumers; the broker only streams them. */
+    /** The maximum decompressed size of a batch. This protects consumers; the broker only streams the records. */
     public static final long MAX_DECOMPRESSED_BYTES = 512L << 20;
 
     /** Creates rules without a limit on single records. */

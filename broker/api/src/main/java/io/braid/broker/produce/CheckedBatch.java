@@ -5,20 +5,20 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the check of a partition's records came to. Immutable.
+ * The result of validating a partition's records. Immutable.
  *
- * @param error           NONE, or why the batch is refused
- * @param message         a sentence for the client, or null
- * @param badRecords      the records that the batch is refused for, as far as it is for single ones
- * @param batch           the batch to append, null after an error; a view of the request or a re-encoded copy
- * @param logAppendTimeMs the time that was set in it, or -1
+ * @param error NONE, or why the batch is rejected
+ * @param message the error message for the client, or null
+ * @param badRecords the records that caused the rejection, if it is due to individual records
+ * @param batch the batch to append, either a view of the request or a re-encoded copy; null after an error
+ * @param logAppendTimeMs the timestamp that the broker set, or -1
  */
 record CheckedBatch(Errors error, String message, List<BadRecord> badRecords, ByteBuffer batch, long logAppendTimeMs) {
     /**
-     * A record that may not enter the log.
+     * An invalid record.
      *
-     * @param index   its place in the batch, from 0
-     * @param message a sentence for the client, or null when that of the batch says it all
+     * @param index its position in the batch, from 0
+     * @param message the error message for the client, or null if the batch's message is sufficient
      */
     record BadRecord(int index, String message) {}
 

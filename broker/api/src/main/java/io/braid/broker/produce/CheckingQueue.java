@@ -5,10 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Keeps the produce requests of one connection in order although some are checked on another thread.
+ * Keeps the produce requests of one connection in order although some are validated on another thread.
  *
- * <p>An idempotent producer's batches must reach their shard in the order in which they were sent, and a batch that has to be
- * unpacked takes longer to check than one that lies open. Owned by the connection's event loop.
+ * <p>An idempotent producer's batches must reach their shard in the order in which they were sent, but a compressed
+ * batch takes longer to validate than an uncompressed one. Owned by the connection's event loop.
  */
 final class CheckingQueue {
     private final Executor eventLoop;
@@ -21,15 +21,15 @@ final class CheckingQueue {
         this.pool = pool;
     }
 
-    /** True when nothing is before a new request, so that it may go on at once. */
+    /** Returns whether no earlier request is pending, so that a new one may proceed immediately. */
     boolean idle() {
         return !busy;
     }
 
     /**
-     * Runs {@code check} on the pool and then {@code then} on the event loop, after all that was queued before.
+     * Runs {@code check} on the pool and then {@code then} on the event loop, after all earlier requests.
      *
-     * @param failed told on the event loop when the check threw or the pool refused
+     * @param failed called on the event loop if the check throws or the pool rejects it
      */
     void check(Runnable check, Runnable then, Consumer<RuntimeException> failed) {
         Runnable job = () -> start(check, then, failed);
@@ -49,7 +49,7 @@ final class CheckingQueue {
                     check.run();
                 } catch (RuntimeException e) {
                     thrown = e;
-                } catch (StackOverflowError | OutOfMemoryError e) { // the latter only for direct memory
+                } catch (StackOverflowError | OutOfMemoryError e) { // OutOfMemoryError only for direct memory
                     thrown = new IllegalStateException(e);
                 }
                 RuntimeException cause = thrown;

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** Topic rules from the topics' configuration. Thread-safe. */
+/** Derives topic rules from topic configs. Thread-safe. */
 public final class ConfiguredTopicRules implements TopicRules {
     private static final String PRODUCERS_CHOICE = "producer";
     private static final String UNCOMPRESSED = "uncompressed";
@@ -19,12 +19,12 @@ public final class ConfiguredTopicRules implements TopicRules {
     private final TopicSettingsCache settings;
     private final BiFunction<ClusterImage, String, Optional<String>> refusals;
     private final Map<TopicSettings, Settings> derived = new ConcurrentHashMap<>();
-    /** Most requests are for topics with the same settings, which take long to hash. */
+    /** Caches the last result, because most requests use the same settings and hashing them is slow. */
     private volatile Derived last;
 
     private record Derived(TopicSettings from, Settings settings) {}
 
-    /** @param refusals why nothing may be written to a topic of this name now */
+    /** @param refusals returns why writes to a topic are currently blocked, if they are */
     public ConfiguredTopicRules(
             TopicSettingsCache settings, BiFunction<ClusterImage, String, Optional<String>> refusals) {
         this.settings = settings;
@@ -37,7 +37,7 @@ public final class ConfiguredTopicRules implements TopicRules {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // equal ones are found by the look-up
+    @SuppressWarnings("ReferenceEquality") // the map lookup finds equal instances
     public Settings of(ClusterImage image, TopicImage topic) {
         TopicSettings s = settings.of(image, topic);
         Derived last = this.last;
@@ -73,7 +73,7 @@ public final class ConfiguredTopicRules implements TopicRules {
                 s.minInsyncReplicas());
     }
 
-    /** Null for the producer's choice. */
+    /** Returns the codec, or null to keep the producer's. */
     private static CompressionType codec(String name) {
         return switch (name) {
             case PRODUCERS_CHOICE -> null;

@@ -5,13 +5,13 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.InvalidRecordException;
 
-/** The records of a compressed batch, of which no more than a small buffer is held at any time. For one batch and one thread. */
+/** Reads the records of a compressed batch through a small buffer. Used for one batch, by one thread. */
 final class PackedRecords {
     private static final int WINDOW_BYTES = 8192;
-    /** More than the numbers before a key or a value take. */
+    /** An upper bound on the size of the varints before a key or value. */
     private static final int NUMBERS_BYTES = 32;
 
-    /** Direct as the frames of requests are: code that meets both kinds of buffers takes three times as long. */
+    /** Direct, like request frames, because code that sees both kinds of buffer runs three times slower. */
     private static final ThreadLocal<ByteBuffer> WINDOWS =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(WINDOW_BYTES));
 
@@ -26,16 +26,16 @@ final class PackedRecords {
         this.unpacking = unpacking;
     }
 
-    /** @throws InvalidRecordException the records are others than {@code count}, or too large */
+    /** @throws InvalidRecordException if there are not exactly {@code count} records, or they are too large */
     void readInto(RecordScan scan, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             int length = number();
             if (length < 0) {
-                throw new InvalidRecordException("record " + i + " says it has " + length + " bytes");
+                throw new InvalidRecordException("record " + i + " has the invalid length " + length);
             }
             if (length > maxRecordBytes) {
                 throw new InvalidRecordException("record " + i + " decompresses to " + length
-                        + " bytes, max.decompressed.message.bytes=" + maxRecordBytes);
+                        + " bytes, which exceeds max.decompressed.message.bytes=" + maxRecordBytes);
             }
             if (has(length)) {
                 int from = window.position();
@@ -50,7 +50,7 @@ final class PackedRecords {
         }
     }
 
-    /** Reads a record that does not fit into the window, part by part. */
+    /** Reads a record that is larger than the window, field by field. */
     private void readLarge(RecordScan scan, int length, int index) throws IOException {
         long end = offset() + length;
         has(NUMBERS_BYTES);
@@ -64,22 +64,22 @@ final class PackedRecords {
             skip(end);
         }
         if (offset() != end) {
-            throw new InvalidRecordException("record " + index + " and its parts differ in length");
+            throw new InvalidRecordException("the length of record " + index + " does not match its fields");
         }
     }
 
-    /** Passes over a key or a value; false when it is null. */
+    /** Skips a key or value, and returns false if it is null. */
     private boolean skip(long end) throws IOException {
         int length = number();
         if (length > end - offset()) {
-            throw new InvalidRecordException("a part of " + length + " bytes is longer than its record");
+            throw new InvalidRecordException("a key or value of " + length + " bytes exceeds its record");
         }
         int left = Math.max(0, length);
         while (left > window.remaining()) {
             left -= window.remaining();
             window.position(window.limit());
             if (!has(1)) {
-                throw new InvalidRecordException("the records are cut off");
+                throw new InvalidRecordException("the records are truncated");
             }
         }
         window.position(window.position() + left);
@@ -93,12 +93,15 @@ final class PackedRecords {
         return RecordScan.number(window, from, window.position());
     }
 
-    /** How much was unpacked before the window's position. */
+    /** Returns the number of decompressed bytes before the window's position. */
     private long offset() {
         return unpackedBytes - window.remaining();
     }
 
-    /** Unpacks until so many bytes are in the window; false when there are not so many, or they do not fit. */
+    /**
+     * Decompresses until the window holds {@code bytes} bytes. Returns false if the input ends first or they do not
+     * fit.
+     */
     private boolean has(int bytes) throws IOException {
         if (window.remaining() >= bytes) {
             return true;

@@ -15,9 +15,9 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * One partition of a produce request: what was sent, the verdict on it, and its append.
+ * One partition of a produce request, with its records, validation result and append.
  *
- * <p>Owned by the event loop until its append goes to a shard, and again once the request is complete.
+ * <p>Owned by the event loop until the append is submitted to a shard, and again once the request is complete.
  */
 final class PartitionProduce {
     private final int partition;
@@ -47,7 +47,7 @@ final class PartitionProduce {
         return partition;
     }
 
-    /** Bytes of the records that were sent; there are some once they were checked. */
+    /** Returns the size of the records received, which is positive if they passed validation. */
     int sizeBytes() {
         return sizeBytes;
     }
@@ -72,11 +72,11 @@ final class PartitionProduce {
     }
 
     /**
-     * Checks the records; afterwards there is an append or an error.
+     * Validates the records, which yields either an append or an error.
      *
-     * @param zstd whether the request's version knows that codec
-     * @param transactionalId of the request, or null
-     * @param announced as {@link TransactionalWriter} has it
+     * @param zstd whether the request version supports zstd
+     * @param transactionalId the request's transactional id, or null
+     * @param announced see {@link TransactionalWriter}
      */
     void check(boolean allAcks, boolean zstd, String transactionalId, boolean announced, long nowMs) {
         if (error != Errors.NONE) {
@@ -86,8 +86,8 @@ final class PartitionProduce {
             refuse(
                     Errors.INVALID_REQUEST,
                     onlyAt.getAsLong() < 0
-                            ? "no partition ends at " + onlyAt.getAsLong()
-                            : "a condition needs acks=all");
+                            ? "the expected log end offset " + onlyAt.getAsLong() + " is negative"
+                            : "a conditional append needs acks=all");
             return;
         }
         CheckedBatch checked = BatchCheck.check(records, settings.batch(), nowMs);
@@ -107,9 +107,7 @@ final class PartitionProduce {
         }
         if (BatchHeader.isTransactional(records, records.position())) {
             if (transactionalId == null) {
-                refuse(
-                        Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                        "a transactional batch without a transactional id");
+                refuse(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "a transactional batch needs a transactional id");
                 return;
             }
             writer = Optional.of(new TransactionalWriter(
@@ -137,22 +135,22 @@ final class PartitionProduce {
         return forwarded && BatchHeader.leaderEpoch(records, records.position()) >= 0;
     }
 
-    /** Who writes the batch, if it is transactional and was not refused. */
+    /** Returns the writer if the batch is transactional and valid. */
     Optional<TransactionalWriter> writer() {
         return writer;
     }
 
-    /** Null when the partition was refused before any shard saw it. */
+    /** Returns the append, or null if the partition was rejected before it reached a shard. */
     PartitionAppend append() {
         return append;
     }
 
-    /** Where the partition's log starts, -1 when no shard was asked. */
+    /** Returns the log start offset, or -1 if the partition did not reach a shard. */
     long logStartOffset() {
         return append == null ? -1 : append.logStartOffset();
     }
 
-    /** The records for which the batch was refused, as far as it was for single ones. */
+    /** Returns the records that caused the rejection, if it is due to individual records. */
     List<CheckedBatch.BadRecord> badRecords() {
         return badRecords;
     }

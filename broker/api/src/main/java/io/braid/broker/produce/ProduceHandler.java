@@ -38,16 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Produce (versions 3 to 13; 0 to 2 are listed and refused, KAFKA-18659): checks batches, hands them to their shards, and
- * answers when the asked-for acknowledgement is there.
+ * Handles Produce: validates batches, submits them to their shards, and responds according to {@code acks}. Supports
+ * versions 3 to 13; versions 0 to 2 are advertised but rejected (KAFKA-18659).
  *
- * <p>Thread-safe. A request's batches are views of its frame, which it keeps until it is answered.
+ * <p>Thread-safe. The batches are views of the request's frame, which is retained until the response.
  */
 public final class ProduceHandler implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
     private static final short FIRST_VERSION_WITH_BATCHES = 3;
     private static final short FIRST_VERSION_WITH_ZSTD = 7;
-    /** Partitions join a transaction by being written to (KIP-890). */
+    /** From this version, a write adds its partition to the transaction (KIP-890). */
     private static final short FIRST_VERSION_WITHOUT_ANNOUNCEMENT = 12;
 
     private static final short FIRST_VERSION_WITH_IDS = 13;
@@ -69,9 +69,9 @@ public final class ProduceHandler implements ApiHandler {
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
-     * @param image    the newest cluster image
-     * @param checkers runs checks that must unpack batches; bounded
-     * @param clockMs  wall-clock milliseconds
+     * @param image supplies the latest metadata image
+     * @param checkers a bounded pool for validation that must decompress batches
+     * @param clockMs wall-clock milliseconds
      */
     public ProduceHandler(
             Shards shards,
@@ -92,7 +92,7 @@ public final class ProduceHandler implements ApiHandler {
         this.traffic = traffic;
     }
 
-    /** Requests whose shards have not all answered; any thread. */
+    /** Returns the number of requests that wait for a shard. Callable from any thread. */
     public int waiting() {
         return waiting.get();
     }
@@ -155,7 +155,7 @@ public final class ProduceHandler implements ApiHandler {
         String name = topic.map(TopicImage::name).orElse(sent.name());
         Errors error = refusedAsAWhole;
         String message = null;
-        // Who may not write to a name does not learn whether there is such a topic.
+        // A client without WRITE permission must not learn whether the topic exists.
         boolean named = topic.isPresent() || !byId;
         if (error == Errors.NONE && named && !authorizer.allowsOnTopic(Caller.of(ctx), AclOperation.WRITE, name)) {
             error = Errors.TOPIC_AUTHORIZATION_FAILED;
@@ -166,8 +166,8 @@ public final class ProduceHandler implements ApiHandler {
             message = "clients may not write to the internal topic " + name;
         } else if (error == Errors.NONE && topic.get().isView()) {
             error = Errors.INVALID_TOPIC_EXCEPTION;
-            message = name + " is a view, which only shows topics that begin with "
-                    + topic.get().viewOf() + ": write to those";
+            message = name + " is a view of the topics with the prefix "
+                    + topic.get().viewOf() + " and is read-only; write to those topics instead";
         }
         if (error == Errors.NONE) {
             message = rules.refusal(now, topic.get()).orElse(null);
@@ -226,7 +226,8 @@ public final class ProduceHandler implements ApiHandler {
         if (writers.size() > 1) {
             byShard.values()
                     .forEach(appends -> appends.forEach(append -> append.fail(
-                            Errors.INVALID_PRODUCER_ID_MAPPING, "transactional batches of more than one producer")));
+                            Errors.INVALID_PRODUCER_ID_MAPPING,
+                            "the request has transactional batches from more than one producer")));
             byShard.clear();
         }
         if (byShard.isEmpty()) {
@@ -262,12 +263,12 @@ public final class ProduceHandler implements ApiHandler {
         }
     }
 
-    // ---- answering
+    // ---- responding
 
     private void answer(RequestContext ctx, List<TopicProduce> topics) {
         count(topics);
         if (isCutOff(topics)) {
-            // Told in an answer, clients would ask this broker, which is idle, who leads, and it does not know.
+            // After an error response, clients would ask this idle broker for the new leader, which it does not know.
             ctx.close("this broker is cut off from the cluster");
             return;
         }
@@ -306,7 +307,7 @@ public final class ProduceHandler implements ApiHandler {
         return false;
     }
 
-    /** The producer hears nothing; as Kafka does, an error closes its connection so that it notices. */
+    /** Sends no response. As in Kafka, an error closes the connection so that the producer notices. */
     private static void answerWithoutAcks(RequestContext ctx, List<TopicProduce> topics) {
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {

@@ -11,8 +11,8 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Puts the records of a batch into another codec. They are the same bytes in each, so they go through as a stream, and no record is ever on
- * the heap. Stateless; any thread.
+ * Recompresses a batch with another codec. The uncompressed bytes are the same for every codec, so they are streamed
+ * and no record is materialized on the heap. Stateless.
  */
 final class Recoding {
     private static final int COPY_BYTES = 16 << 10;
@@ -20,10 +20,10 @@ final class Recoding {
     private Recoding() {}
 
     /**
-     * The batch in another codec, from position 0 on; everything else in its header stays.
+     * Returns the recompressed batch at position 0, with an otherwise unchanged header.
      *
-     * @param batch sound, between position and limit
-     * @param maxBytes empty when the result would be larger
+     * @param batch a valid batch, from position to limit
+     * @param maxBytes the size limit; the result is empty if it is exceeded
      */
     static Optional<ByteBuffer> recode(ByteBuffer batch, CompressionType codec, int maxBytes) throws IOException {
         int at = batch.position();

@@ -12,14 +12,14 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** The rules of a topic that concern single records, and what the broker changes in a batch. Stateless; any thread. */
+/** Enforces a topic's per-record rules and applies the broker's changes to a batch. Stateless. */
 final class RecordRules {
-    /** Records named in an answer at most. */
+    /** The maximum number of invalid records listed in a response. */
     static final int MAX_BAD_RECORDS = 1000;
 
     private RecordRules() {}
 
-    /** The batch as it is to be stored, or why not. Its frame, CRC and records are known to be sound. */
+    /** Returns the batch to store, or the rejection. The framing, CRC and records must already be valid. */
     static CheckedBatch apply(ByteBuffer batch, RecordScan records, BatchRules rules, long nowMs) {
         if (!isAllowed(records, rules, nowMs)) {
             return refuse(batch, rules, nowMs);
@@ -33,12 +33,13 @@ final class RecordRules {
                     .map(recoded -> stamp(recoded, records, rules, nowMs))
                     .orElseGet(() -> CheckedBatch.refused(
                             Errors.MESSAGE_TOO_LARGE,
-                            "batch of more than " + maxBytes + " bytes in the topic's codec"));
+                            "the batch exceeds " + maxBytes
+                                    + " bytes after conversion to the topic's compression.type"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (OutOfMemoryError e) { // of direct memory; the producer tries again
+        } catch (OutOfMemoryError e) { // direct memory is exhausted; the producer retries
             return CheckedBatch.refused(
-                    Errors.REQUEST_TIMED_OUT, "there is no memory to put the batch into the topic's codec");
+                    Errors.REQUEST_TIMED_OUT, "not enough memory to convert the batch to the topic's compression.type");
         }
     }
 
@@ -55,7 +56,10 @@ final class RecordRules {
         return CheckedBatch.accepted(batch, -1);
     }
 
-    /** Has the header say what is so; producers leave out the largest timestamp, or set what only the cleaner may. */
+    /**
+     * Fixes the header, because producers may omit the maximum timestamp or set the delete horizon flag, which only the
+     * cleaner may set.
+     */
     private static void correctHeader(ByteBuffer batch, int at, int addedFlags, long maxTimestamp) {
         int sent = BatchHeader.attributes(batch, at);
         int right = (sent & ~BatchHeader.DELETE_HORIZON_FLAG) | addedFlags;
@@ -64,7 +68,7 @@ final class RecordRules {
         }
     }
 
-    // ---- what the topic allows
+    // ---- topic rules
 
     private static boolean isAllowed(RecordScan records, BatchRules rules, long nowMs) {
         return (!rules.keysRequired() || records.allKeyed())
@@ -83,7 +87,7 @@ final class RecordRules {
         return rules.timestampAfterMaxMs() != Long.MAX_VALUE && timestamp > nowMs + rules.timestampAfterMaxMs();
     }
 
-    /** Finds the records for which the batch is refused. */
+    /** Rejects the batch and lists the invalid records. */
     private static CheckedBatch refuse(ByteBuffer batch, BatchRules rules, long nowMs) {
         List<CheckedBatch.BadRecord> bad = new ArrayList<>();
         Errors error = Errors.INVALID_RECORD;
@@ -109,8 +113,8 @@ final class RecordRules {
     private static String outsideOfLimits(long timestamp, BatchRules rules, long nowMs) {
         return isTooOld(timestamp, rules, nowMs)
                 ? "timestamp " + timestamp + " is more than message.timestamp.before.max.ms="
-                        + rules.timestampBeforeMaxMs() + " behind the broker's " + nowMs
+                        + rules.timestampBeforeMaxMs() + " behind the broker's time " + nowMs
                 : "timestamp " + timestamp + " is more than message.timestamp.after.max.ms="
-                        + rules.timestampAfterMaxMs() + " ahead of the broker's " + nowMs;
+                        + rules.timestampAfterMaxMs() + " ahead of the broker's time " + nowMs;
     }
 }

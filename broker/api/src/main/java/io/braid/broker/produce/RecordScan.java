@@ -12,14 +12,14 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.xerial.snappy.SnappyError;
 
 /**
- * What the records of a batch say themselves, as opposed to its header. They are read as far as it takes to know that each is whole.
+ * Scans the records of a batch, independently of its header, just enough to verify that each is intact.
  *
  * <pre>
  * length varint, attributes int8, timestamp delta varint, offset delta varint, key, value, number of headers varint, (key, value)*
  * keys and values: length varint (negative: null), bytes
  * </pre>
  *
- * <p>For one batch and one thread.
+ * <p>Used for one batch, by one thread.
  */
 final class RecordScan {
     /** The timestamp of a record that has none. */
@@ -36,10 +36,10 @@ final class RecordScan {
     }
 
     /**
-     * Reads the records of a batch whose header is known to be sound.
+     * Scans the records of a batch whose header is valid.
      *
-     * @param maxRecordBytes the largest decompressed record of a compressed batch
-     * @throws InvalidRecordException they cannot be read, or are others than the header says
+     * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
+     * @throws InvalidRecordException if the records are malformed or do not match the header
      */
     static RecordScan of(ByteBuffer batch, int at, int sizeInBytes, int maxRecordBytes) {
         RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
@@ -54,20 +54,20 @@ final class RecordScan {
                 scan.readPacked(batch.duplicate().limit(end).position(from), codec, count, maxRecordBytes);
             }
         } catch (IndexOutOfBoundsException e) {
-            throw new InvalidRecordException("the records are cut off", e);
+            throw new InvalidRecordException("the records are truncated", e);
         }
         if (!scan.offsetsInOrder) {
-            throw new InvalidRecordException("the offsets in the records do not count from 0 on");
+            throw new InvalidRecordException("the records' offset deltas are not consecutive from 0");
         }
         return scan;
     }
 
-    /** The greatest timestamp, {@link #NO_TIMESTAMP} when no record has one. */
+    /** Returns the largest timestamp, or {@link #NO_TIMESTAMP} if no record has one. */
     long maxTimestamp() {
         return maxTimestamp;
     }
 
-    /** The smallest timestamp of the records that have one, {@link Long#MAX_VALUE} when none has. */
+    /** Returns the smallest timestamp, or {@link Long#MAX_VALUE} if no record has one. */
     long minTimestamp() {
         return minTimestamp;
     }
@@ -88,14 +88,14 @@ final class RecordScan {
                 length = (length >>> 1) ^ -(length & 1);
             }
             if (length < 0 || length > end - body) {
-                throw new InvalidRecordException(
-                        "record " + i + " says it has " + length + " bytes, " + (end - body) + " are left");
+                throw new InvalidRecordException("record " + i + " has the invalid length " + length + " with "
+                        + (end - body) + " bytes remaining");
             }
             at = body + length;
             add(records, body, at, i);
         }
         if (at != end) {
-            throw new InvalidRecordException((end - at) + " bytes after the last record");
+            throw new InvalidRecordException("there are " + (end - at) + " bytes after the last record");
         }
     }
 
@@ -108,13 +108,14 @@ final class RecordScan {
         } catch (InvalidRecordException e) {
             throw e;
         } catch (IOException | RuntimeException | SnappyError e) {
-            throw new InvalidRecordException("the " + codec.name + " data cannot be unpacked: " + e.getMessage(), e);
+            throw new InvalidRecordException(
+                    "the " + codec.name + " data cannot be decompressed: " + e.getMessage(), e);
         }
     }
 
     // ---- one record
 
-    /** Takes in a record that lies whole in a buffer, from behind its length to {@code end}. */
+    /** Scans a record that is entirely in the buffer, from after its length field to {@code end}. */
     void add(ByteBuffer in, int from, int end, int index) {
         if (!addPlain(in, from, end, index)) {
             addAny(in, from, end, index);
@@ -122,8 +123,8 @@ final class RecordScan {
     }
 
     /**
-     * Does what {@link #addAny} does for a record without headers whose numbers have two bytes at most, in a third of the time: most are such, and
-     * this is done with every record. False, and nothing taken in, when it is another, or wrong.
+     * A fast path for the common case: a record without headers whose varints have at most two bytes. Three times
+     * faster than {@link #addAny}. Returns false, without side effects, for any other or invalid record.
      */
     private boolean addPlain(ByteBuffer in, int from, int end, int index) {
         int at = from + 1;
@@ -163,13 +164,13 @@ final class RecordScan {
         int headers = skip(in, skip(in, key, end), end);
         int last = in.get(headers) == 0 ? headers + 1 : skipHeaders(in, headers, end);
         if (last != end) {
-            throw new InvalidRecordException("record " + index + " and its parts differ in length");
+            throw new InvalidRecordException("the length of record " + index + " does not match its fields");
         }
     }
 
-    /** Takes in what is before the key; returns where that begins. */
+    /** Scans the fields before the key, and returns the key's position. */
     int addNumbers(ByteBuffer in, int from, int index) {
-        int delta = from + 1; // behind the attributes, none of which is defined
+        int delta = from + 1; // skip the attributes, none of which is defined
         int offsetDelta = endOfNumber(in, delta);
         int key = endOfNumber(in, offsetDelta);
         addTimestamp(baseTimestamp + longNumber(in, delta, offsetDelta));
@@ -206,33 +207,33 @@ final class RecordScan {
 
     static void checkHeaders(int headers) {
         if (headers < 0) {
-            throw new InvalidRecordException("a record says it has " + headers + " headers");
+            throw new InvalidRecordException("a record has the invalid header count " + headers);
         }
     }
 
     static void checkHeaderKey(boolean present) {
         if (!present) {
-            throw new InvalidRecordException("a header of a record has no key");
+            throw new InvalidRecordException("a record header has a null key");
         }
     }
 
-    /** Where a key or value ends whose length is at {@code from}. */
+    /** Returns the end of the key or value whose length field is at {@code from}. */
     private static int skip(ByteBuffer in, int from, int end) {
         int bytes = endOfNumber(in, from);
         int length = number(in, from, bytes);
         if (length > end - bytes) {
-            throw new InvalidRecordException("a part of " + length + " bytes is longer than its record");
+            throw new InvalidRecordException("a key or value of " + length + " bytes exceeds its record");
         }
         return bytes + Math.max(0, length);
     }
 
-    // ---- numbers
+    // ---- varints
 
     static int endOfNumber(ByteBuffer in, int from) {
         int at = from;
         while (in.get(at++) < 0) {
             if (at - from == 10) {
-                throw new InvalidRecordException("a number is longer than 10 bytes");
+                throw new InvalidRecordException("a varint is longer than 10 bytes");
             }
         }
         return at;
@@ -241,7 +242,7 @@ final class RecordScan {
     static int number(ByteBuffer in, int from, int end) {
         long number = longNumber(in, from, end);
         if ((int) number != number) {
-            throw new InvalidRecordException("a length or count is " + number);
+            throw new InvalidRecordException("the length or count " + number + " is out of range");
         }
         return (int) number;
     }

@@ -4,15 +4,17 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Optional;
 
-/** What the topics' settings ask of batches. Thread-safe; quick, for it is asked for each partition of each request. */
+/**
+ * Provides each topic's rules for produced batches. Thread-safe; must be fast, because every produce request calls it.
+ */
 @FunctionalInterface
 public interface TopicRules {
-    /** The rules and the replicas that acks=all needs. */
+    /** The batch rules and the in-sync replicas that acks=all requires. */
     record Settings(BatchRules batch, int minInSyncReplicas) {}
 
     Settings of(ClusterImage image, TopicImage topic);
 
-    /** Why nobody may write to a topic now, whatever it is; empty if one may. */
+    /** Returns why all writes to a topic are currently blocked, or empty if they are allowed. */
     default Optional<String> refusal(ClusterImage image, TopicImage topic) {
         return Optional.empty();
     }

@@ -1,8 +1,8 @@
 /**
- * Produce: what a batch must be, and the way of a request through the shards.
+ * The Produce path: batch validation and appends to the shards.
  *
- * <p>Read {@link io.braid.broker.produce.ProduceHandler} first. {@link io.braid.broker.produce.BatchCheck} decides on a
- * batch without knowing anything but its bytes and its topic's rules; it runs on event loops, or on the checking pool where
- * it must unpack.
+ * <p>Read {@link io.braid.broker.produce.ProduceHandler} first. {@link io.braid.broker.produce.BatchCheck} validates a
+ * batch using only its bytes and its topic's rules. It runs on event loops, or on the validation pool if it must
+ * decompress.
  */
 package io.braid.broker.produce;

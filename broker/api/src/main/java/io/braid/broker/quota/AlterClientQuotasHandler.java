@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
 
-/** AlterClientQuotas: sets and removes quotas; those of an entity all or none (KIP-546). */
+/** Handles AlterClientQuotas (KIP-546), which sets and removes quotas. The changes to one entity are atomic. */
 public final class AlterClientQuotasHandler
         implements AnsweringHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
     private final MetadataSource metadata;
@@ -101,7 +101,7 @@ public final class AlterClientQuotasHandler
         return QuotaEntity.of(names);
     }
 
-    /** What is wrong with an entry, in Kafka's words; empty if nothing is. */
+    /** Returns why an entry is invalid, using Kafka's message where there is one, or "" if it is valid. */
     private static String fault(EntryData entry, int metadataVersion) {
         Set<String> types = new HashSet<>();
         for (EntityData part : entry.entity()) {
@@ -143,7 +143,7 @@ public final class AlterClientQuotasHandler
                     && op.key().equals(QuotaKey.STORED_BYTES.key())
                     && metadataVersion < MetadataVersion.STORED_LIMITS) {
                 return "Quota " + op.key() + " needs metadata.version " + MetadataVersion.STORED_LIMITS
-                        + ": once every node runs this release, raise it by braid features upgrade";
+                        + "; upgrade every node to this release, then run braid features upgrade";
             }
         }
         return "";

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** All quotas of the cluster, and which of them holds for whom. Immutable. */
+/** The cluster's quotas and the rules for which one applies to a client. Immutable. */
 final class ClientQuotas {
     static final ClientQuotas NONE = new ClientQuotas(Map.of());
 
@@ -25,7 +25,7 @@ final class ClientQuotas {
         }
     }
 
-    /** Those of an image. Walks over all settings but topics'. */
+    /** Reads the quotas of an image by scanning all non-topic configs. */
     static ClientQuotas of(ClusterImage image) {
         Map<String, Configs> quotas = new HashMap<>();
         image.forEachConfig(config -> {
@@ -39,10 +39,10 @@ final class ClientQuotas {
     }
 
     /**
-     * What holds for somebody.
+     * The quota that applies to a client.
      *
-     * @param holder who shares the quota: with a default, each one by itself
-     * @param rate a second
+     * @param holder the entity that shares the quota; with a default quota, each user or client has a separate one
+     * @param rate the limit per second
      */
     record Quota(QuotaEntity holder, double rate) {}
 
@@ -58,7 +58,10 @@ final class ClientQuotas {
         byEntity.forEach((entity, quotas) -> action.accept(QuotaEntity.parse(entity), quotas));
     }
 
-    /** The most specific quota of a client, in Kafka's order: both names, the user's default for clients, the user, and so on. */
+    /**
+     * Returns a client's most specific quota in Kafka's order of precedence: user and client id, user and default
+     * client id, user, and so on.
+     */
     Optional<Quota> of(QuotaKey key, String user, String clientId) {
         if (!uses(key)) {
             return Optional.empty();
@@ -79,7 +82,7 @@ final class ClientQuotas {
                 .or(() -> quota(key, QuotaEntity.of(ClientQuotaEntity.CLIENT_ID, any), ofClient));
     }
 
-    /** How many connections an address may open a second. */
+    /** Returns the number of connections that an address may open per second. */
     Optional<Quota> ofAddress(String address) {
         if (!uses(QuotaKey.CONNECTION_CREATION_RATE)) {
             return Optional.empty();
@@ -92,7 +95,7 @@ final class ClientQuotas {
                         holder));
     }
 
-    /** Returns the byte rate of all writes to the topics with a prefix. */
+    /** Returns the combined produce byte rate of the topics with a prefix. */
     Optional<Quota> ofPrefix(String prefix) {
         QuotaEntity holder = QuotaEntity.prefix(prefix);
         return quota(QuotaKey.PRODUCER_BYTE_RATE, holder, holder);

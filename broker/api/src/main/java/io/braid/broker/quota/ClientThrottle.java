@@ -30,7 +30,7 @@ public final class ClientThrottle implements RequestHandler {
     private final QuotaAccounts accounts;
     private final HeldBytes held;
 
-    /** @param requestBytes the memory for all requests of clients */
+    /** @param requestBytes the memory budget for all client requests */
     public ClientThrottle(
             HandlerTable handlers,
             Supplier<ClusterImage> metadata,
@@ -50,7 +50,8 @@ public final class ClientThrottle implements RequestHandler {
             // The image thread would apply the change only some time after the response.
             request.beforeAnswer(response -> accounts.onImage(metadata.get(), Optional.empty()));
         }
-        // Before authentication all clients are ANONYMOUS, so one of them could delay the logins of all others.
+        // Before authentication all clients are ANONYMOUS, so one of them could delay the authentication of all
+        // others.
         if ((accounts.isEmpty() && held.isEmpty()) || !request.connection().loggedIn()) {
             handlers.handle(request);
             return;

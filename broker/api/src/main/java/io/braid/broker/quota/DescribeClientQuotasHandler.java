@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
 
-/** DescribeClientQuotas: those that meet a filter (KIP-546). */
+/** Handles DescribeClientQuotas (KIP-546): returns the quotas that match a filter. */
 public final class DescribeClientQuotasHandler
         implements AnsweringHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
     static final Set<String> TYPES =

@@ -19,7 +19,7 @@ public final class HeldBytes {
     private final Map<Principal, Long> byUser = new HashMap<>();
     private volatile long bytes;
 
-    /** @param requestBytes the memory for all requests of clients */
+    /** @param requestBytes the memory budget for all client requests */
     HeldBytes(long requestBytes) {
         this.maxBytes = requestBytes / 100 * PERCENT;
         this.maxUserBytes = requestBytes / 100 * USER_PERCENT;
@@ -30,7 +30,7 @@ public final class HeldBytes {
         return user.equals(Principal.ANONYMOUS) ? maxBytes : maxUserBytes;
     }
 
-    /** Counts a request in, unless that exceeds a bound. */
+    /** Adds a request unless it would exceed a limit. */
     synchronized boolean tryAdd(Principal user, long size) {
         if (bytes + size > maxBytes || byUser.getOrDefault(user, 0L) + size > limit(user)) {
             return false;

@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Whom a quota is for: a user, a client id, both, an address, or all topics whose names begin alike. An empty name stands for each one that has no quota of its own.
+ * The subject of a quota: a user, a client id, both, an address, or a topic prefix. An empty name is the default for
+ * all entities without a specific quota.
  *
- * @param names by Kafka's types of entities
+ * @param names the names by entity type
  */
 record QuotaEntity(SortedMap<String, Optional<String>> names) {
-    /** Braid's own type of entity. */
+    /** A Braid-specific entity type. */
     static final String TOPIC_PREFIX = "topic-prefix";
 
     private static final String DEFAULT = "<default>";
@@ -47,7 +48,9 @@ record QuotaEntity(SortedMap<String, Optional<String>> names) {
                 : names.containsKey(TOPIC_PREFIX) ? QuotaKey.Holder.TOPIC_PREFIX : QuotaKey.Holder.CLIENT;
     }
 
-    /** As it stands in the metadata: {@code client-id=<default>,user=alice}; names are encoded as in URLs. */
+    /**
+     * Returns the form stored in the metadata, such as {@code client-id=<default>,user=alice}. Names are URL-encoded.
+     */
     String text() {
         StringBuilder text = new StringBuilder();
         names.forEach((type, name) -> text.append(text.length() == 0 ? "" : ",")
@@ -58,7 +61,7 @@ record QuotaEntity(SortedMap<String, Optional<String>> names) {
         return text.toString();
     }
 
-    /** The entity of {@link #text()}. */
+    /** Parses the result of {@link #text()}. */
     static QuotaEntity parse(String text) {
         SortedMap<String, Optional<String>> names = new TreeMap<>();
         for (String part : text.split(",", -1)) {

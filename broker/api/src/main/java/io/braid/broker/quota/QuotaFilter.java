@@ -13,19 +13,19 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 
 /**
- * Whose quotas are asked for (KIP-546). Immutable.
+ * The filter of a DescribeClientQuotas request (KIP-546). Immutable.
  *
- * @param types that an entity must have
- * @param names that it must have, where they are given; empty for a default
- * @param strict whether it may have no other types
+ * @param types the types that an entity must have
+ * @param names the required names, by type; an empty name selects the default
+ * @param strict whether entities with additional types are excluded
  */
 record QuotaFilter(Set<String> types, Map<String, Optional<String>> names, boolean strict) {
 
     /**
-     * The filter of a request.
+     * Parses the filter of a request.
      *
-     * @throws InvalidRequestException in Kafka's words
-     * @throws UnsupportedVersionException for a type that is not known
+     * @throws InvalidRequestException with Kafka's message, if the filter is invalid
+     * @throws UnsupportedVersionException if an entity type is unknown
      */
     static QuotaFilter of(DescribeClientQuotasRequestData request) {
         Map<String, Optional<String>> names = new HashMap<>();
@@ -50,7 +50,7 @@ record QuotaFilter(Set<String> types, Map<String, Optional<String>> names, boole
                 && (!strict || entity.names().size() == types.size());
     }
 
-    /** The name that a component asks for, empty for the default; nothing where any will do. */
+    /** Returns the name that a component matches, which is empty for the default, or nothing if it matches any name. */
     private static Optional<Optional<String>> name(ComponentData component) {
         if (component.entityType().isEmpty()) {
             throw new InvalidRequestException("Invalid empty entity type.");

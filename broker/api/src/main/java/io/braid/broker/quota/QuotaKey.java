@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What can be limited, with Kafka's names where it has some. */
+/** The kinds of quota, with Kafka's names where they exist. */
 enum QuotaKey {
     PRODUCER_BYTE_RATE("producer_byte_rate", true, Holder.CLIENT, Holder.TOPIC_PREFIX),
     CONSUMER_BYTE_RATE("consumer_byte_rate", true, Holder.CLIENT),
@@ -16,11 +16,11 @@ enum QuotaKey {
     PARTITIONS(TopicLimits.PARTITIONS, true, Holder.TOPIC_PREFIX),
     STORED_BYTES(TopicLimits.STORED_BYTES, true, Holder.TOPIC_PREFIX);
 
-    /** What can have a quota. */
+    /** The kinds of entity that can have a quota. */
     enum Holder {
         CLIENT("a user or client-id"),
         ADDRESS("an ip"),
-        /** All topics whose names begin alike; Kafka has no such quotas. */
+        /** All topics with a common prefix; Kafka has no such quotas. */
         TOPIC_PREFIX("a topic-prefix");
 
         private final String shown;
@@ -58,12 +58,12 @@ enum QuotaKey {
         return Arrays.stream(values()).filter(each -> each.key.equals(key)).findFirst();
     }
 
-    /** What is wrong with a value for an entity, in Kafka's words; empty if nothing is. */
+    /** Returns why a value is invalid for an entity, using Kafka's message where there is one, or "" if it is valid. */
     static String fault(String name, double value, QuotaEntity entity) {
         Optional<QuotaKey> key = of(name).filter(known -> known.isFor(entity.holder()));
         if (key.isEmpty()) {
             Holder holder = entity.holder();
-            return "Invalid configuration key " + name + ": a quota of " + holder.shown + " is one of "
+            return "Invalid configuration key " + name + ": the valid keys for " + holder.shown + " are "
                     + Arrays.stream(values())
                             .filter(known -> known.isFor(holder))
                             .map(QuotaKey::key)

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What there is of something whose number is limited, not its rate. Immutable.
+ * The current usage of a quota that limits a quantity rather than a rate. Immutable.
  *
  * @param holder as in {@link QuotaListener}
  */
 public record QuotaLevel(String holder, String quota, double has, double limit) {
 
     /**
-     * All that prefixes of topic names have.
+     * Returns the usage of all topic prefix limits.
      *
-     * @param stored bytes by prefix, as far as they are known
+     * @param stored the stored bytes by prefix, where known
      */
     public static List<QuotaLevel> of(ClusterImage image, Map<String, Long> stored) {
         List<QuotaLevel> levels = new ArrayList<>();

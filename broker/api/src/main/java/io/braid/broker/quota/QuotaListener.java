@@ -1,17 +1,17 @@
 package io.braid.broker.quota;
 
-/** Hears what clients use of their quotas. Called by any thread, for each request: must be quick. */
+/** Observes quota usage. Called from any thread for every request, so it must be fast. */
 @FunctionalInterface
 public interface QuotaListener {
 
     /**
-     * Something was used.
+     * Reports usage.
      *
-     * @param holder whose quota it is: {@code client-id=app,user=alice}, {@code topic-prefix=shop.}
+     * @param holder the quota's entity, such as {@code client-id=app,user=alice} or {@code topic-prefix=shop.}
      * @param quota Kafka's key
-     * @param amount in the quota's unit
-     * @param rate that the quota allows a second
-     * @param waitMs for how long the client is told to wait, for this quota
+     * @param amount the usage, in the quota's unit
+     * @param rate the limit per second
+     * @param waitMs the throttle time due to this quota
      */
     void used(String holder, String quota, double amount, double rate, int waitMs);
 }

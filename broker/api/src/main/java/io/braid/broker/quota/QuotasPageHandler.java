@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** DescribeClientQuotasPage: DescribeClientQuotas in pages; addresses come first. */
+/** Handles DescribeClientQuotasPage, which is DescribeClientQuotas with pagination. IP entities come first. */
 public final class QuotasPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 

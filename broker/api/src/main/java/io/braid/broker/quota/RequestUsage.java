@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * What one request uses of its quotas, and how long its client must wait for that. Owned by the connection's event loop until the
+ * The quota usage of one request and the resulting throttle time. Owned by the connection's event loop until the
  * request is served, and then by the thread that responds.
  */
 final class RequestUsage {
@@ -36,7 +36,7 @@ final class RequestUsage {
     private TopicMutations mutations; // null unless the request changes topics under a quota
     private Account mutationAccount;
     private long rejectedForMs;
-    private long writeWaitMs; // from the start on
+    private long writeWaitMs; // measured from startNs
     private long startNs;
     private volatile long handledAfterNs = -1;
 
@@ -51,13 +51,16 @@ final class RequestUsage {
         return request;
     }
 
-    /** Charges produced bytes on arrival, so that concurrent requests line up behind each other. */
+    /** Charges produced bytes on arrival, so that concurrent requests queue in order. */
     void write(Account account, double bytes) {
         writes.add(new Charge(account, bytes));
         reserve(account, bytes);
     }
 
-    /** Charges the partitions that the request creates or deletes. A client in debt is rejected if it knows the error (KIP-599). */
+    /**
+     * Charges the partitions that the request creates or deletes. A client in debt is rejected if it supports the error
+     * (KIP-599).
+     */
     void mutate(TopicMutations planned) {
         mutationAccount = accounts.of(QuotaKey.CONTROLLER_MUTATION_RATE, request);
         if (TopicMutations.knowsTheError(request)) {
@@ -139,7 +142,9 @@ final class RequestUsage {
         }
     }
 
-    /** Refunds the topics that failed. Clients that know the error learn of their debt when they next change a topic. */
+    /**
+     * Refunds the topics that failed. Clients that support the error learn of their debt when they next change a topic.
+     */
     private int settleMutations(ApiMessage response) {
         long changed = mutations.partitions(response);
         long debtMs = mutationAccount.charge((double) (changed - mutations.partitions()));

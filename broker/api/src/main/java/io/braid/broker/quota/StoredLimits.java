@@ -25,17 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what topics store within the limits on their prefixes. Each broker adds up what it leads, in rounds, and tells it to the one with
- * the smallest id, which answers with the sums over all. So a write costs a look, and a prefix is known to be full two rounds later.
- * Thread-safe.
+ * Enforces the {@code stored_bytes} limits of topic prefixes. In each round, every broker sums the partitions that it
+ * leads and reports to the broker with the lowest id, which responds with the cluster totals. A write therefore costs
+ * only a lookup, and a full prefix is detected within two rounds. Thread-safe.
  */
 public final class StoredLimits {
-    /** How often {@link #poll} is to be called. */
+    /** The interval at which {@link #poll} must be called. */
     public static final long POLL_MS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredLimits.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /** Adding up takes a tenth of a thread at most. */
+    /** The ratio of idle time to summing time, which limits summing to a tenth of a thread. */
     private static final int REST = 9;
 
     private final int brokerId;
@@ -47,18 +47,18 @@ public final class StoredLimits {
 
     private final AtomicBoolean round = new AtomicBoolean();
     private volatile long nextRoundMs = Long.MIN_VALUE;
-    /** Of all brokers; guarded by itself, and of use on the one that adds up. */
+    /** The reports of all brokers, used on the aggregating broker. Guarded by itself. */
     private final StoredTotals totals = new StoredTotals();
 
     private volatile Map<String, Long> stored = Map.of();
-    /** Those of {@link #stored} that were at their limit: mostly none. */
+    /** The entries of {@link #stored} that reached their limit; usually none. */
     private volatile Map<String, Long> full = Map.of();
 
     /**
-     * Knows nothing yet.
+     * Creates an instance without any totals.
      *
-     * @param background may be held up for a while
-     * @param clockMs never goes back
+     * @param background an executor that may be blocked for a while
+     * @param clockMs a monotonic clock
      */
     public StoredLimits(
             int brokerId,
@@ -75,7 +75,7 @@ public final class StoredLimits {
         this.clockMs = clockMs;
     }
 
-    /** Why nothing may be written to a topic now; empty if it may. */
+    /** Returns why writes to a topic are blocked, or empty if they are allowed. */
     public Optional<String> refusal(ClusterImage image, String topic) {
         Map<String, Long> known = full;
         return known.isEmpty()
@@ -85,12 +85,12 @@ public final class StoredLimits {
                         .findFirst();
     }
 
-    /** What topics have stored, for each prefix with a limit on that, as of the last round. */
+    /** Returns the stored bytes of each limited prefix as of the last round. */
     public Map<String, Long> stored() {
         return stored;
     }
 
-    /** Begins a round if some prefix has a limit, and none is under way. Does not block. */
+    /** Starts a round if a prefix has a limit and no round is running. Does not block. */
     public void poll() {
         ClusterImage image = metadata.image();
         Map<String, Double> limits = limits(image);
@@ -128,7 +128,7 @@ public final class StoredLimits {
     private static Map<String, Double> limits(ClusterImage image) {
         Map<String, Double> limits = new HashMap<>();
         if (image.metadataVersion() < MetadataVersion.STORED_LIMITS) {
-            return limits; // brokers of former releases would not understand
+            return limits; // brokers of older releases do not support the request
         }
         image.topicLimits().forEach(use -> {
             String most = use.limits().get(TopicLimits.STORED_BYTES);
@@ -146,7 +146,7 @@ public final class StoredLimits {
         full = Map.copyOf(above);
     }
 
-    // ---- all brokers together
+    // ---- aggregation
 
     private CompletableFuture<StoredBytesResponse> tell(ClusterImage image, Map<String, Long> own) {
         StoredBytesRequest request = new StoredBytesRequest(image.clusterId(), brokerId, own);
@@ -167,7 +167,7 @@ public final class StoredLimits {
         return serving;
     }
 
-    /** Answers a {@link StoredBytesRequest} of another broker. */
+    /** Handles a {@link StoredBytesRequest} from another broker. */
     public void handle(RequestContext context) {
         context.reply(answer((StoredBytesRequest) context.body()));
     }

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What topics have stored together, by prefix: the sum of what each broker leads. Knows no clock and no other broker. Owned by whoever
- * holds its lock.
+ * The cluster's stored bytes by prefix, summed over the brokers' reports. Has no clock or network dependencies. Callers
+ * must hold its lock.
  */
 final class StoredTotals {
-    /** What a broker said longer ago is not known any more. */
+    /** Reports older than this are considered missing. */
     static final long OLD_MS = 60_000;
 
     private record Report(Map<String, Long> bytes, long atMs) {}
@@ -19,7 +19,7 @@ final class StoredTotals {
     private final Map<Integer, Report> reports = new HashMap<>();
     private final Map<String, Long> sums = new HashMap<>();
 
-    /** Takes what a broker leads, in place of what it said before. */
+    /** Replaces a broker's report. */
     void report(int broker, Map<String, Long> bytes, long nowMs) {
         forget(broker);
         reports.put(broker, new Report(Map.copyOf(bytes), nowMs));
@@ -27,9 +27,9 @@ final class StoredTotals {
     }
 
     /**
-     * The sums over these brokers; what others said is forgotten.
+     * Returns the totals of these brokers, and discards the reports of others.
      *
-     * @return empty while one of them has said nothing, or nothing for long
+     * @return empty if a report is missing or too old
      */
     Optional<Map<String, Long>> of(Set<Integer> brokers, long nowMs) {
         Set<Integer> gone = new HashSet<>(reports.keySet());

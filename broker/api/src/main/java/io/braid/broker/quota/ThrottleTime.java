@@ -2,14 +2,14 @@ package io.braid.broker.quota;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Says in an answer for how long its client is to wait. */
+/** Sets the throttle time of a response. */
 final class ThrottleTime {
     private ThrottleTime() {}
 
     /**
-     * Sets {@code throttle_time_ms}; answers without the field stay as they are, and so do requests without an answer.
+     * Sets {@code throttle_time_ms}, if there is a response and it has that field.
      *
-     * @param answer null if there is none
+     * @param answer null if there is no response
      */
     static void tell(ApiMessage answer, int waitMs) {
         if (answer == null) {
@@ -18,9 +18,9 @@ final class ThrottleTime {
         try {
             answer.getClass().getMethod("setThrottleTimeMs", int.class).invoke(answer, waitMs);
         } catch (NoSuchMethodException e) {
-            // the client feels it all the same
+            // the client is still throttled by the mute
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("no throttle time in " + answer.getClass(), e);
+            throw new IllegalStateException("cannot set the throttle time of " + answer.getClass(), e);
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
  * never forgives debt. While the table has no room, the new holders of a user share an overflow bucket. Thread-safe.
  */
 public final class TokenBuckets {
-    /** Holders that have a bucket of their own. */
+    /** The maximum number of holders with a dedicated bucket. */
     public static final int MAX_BUCKETS = 50_000;
 
     private static final int MAX_NAME_LENGTH = 160;

@@ -34,7 +34,7 @@ final class TopicMutations {
                 || (body instanceof CreatePartitionsRequestData grow && !grow.validateOnly());
     }
 
-    /** Whether the client knows THROTTLING_QUOTA_EXCEEDED; others are only made to wait. */
+    /** Returns whether the client supports THROTTLING_QUOTA_EXCEEDED. Other clients are only delayed. */
     static boolean knowsTheError(RequestContext request) {
         if (request.body() instanceof DeletePrefixRequest) {
             return true;

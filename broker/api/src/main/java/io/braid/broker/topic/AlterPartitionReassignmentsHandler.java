@@ -22,9 +22,9 @@ import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * AlterPartitionReassignments. A partition has the replicas of its shard and cannot be moved on its own: a target that
- * is what the partition has or moves to succeeds, any other is refused with a message that names the shard and the command.
- * A move is not cancelled here either, since other partitions move too.
+ * Handles AlterPartitionReassignments. A partition has the replicas of its shard and cannot move individually. A
+ * request succeeds if its replicas equal the shard's current or target replicas; otherwise the error names the shard
+ * and the command that moves it. Cancellation is also rejected, because it would affect other partitions.
  */
 public final class AlterPartitionReassignmentsHandler
         implements ChargingHandler<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
@@ -93,9 +93,9 @@ public final class AlterPartitionReassignmentsHandler
     private static ApiError refusal(String name, int partition, ShardImage shard) {
         return new ApiError(
                 Errors.INVALID_REPLICA_ASSIGNMENT,
-                name + "-" + partition + " lives in shard " + shard.id() + " of pool " + shard.poolId()
-                        + " and moves with it, not on its own: move the shard instead (braid shards move " + shard.id()
-                        + ").");
+                name + "-" + partition + " belongs to shard " + shard.id() + " of pool " + shard.poolId()
+                        + " and cannot be reassigned individually; move the shard instead (braid shards move "
+                        + shard.id() + ").");
     }
 
     private static ReassignablePartitionResponse result(ReassignablePartition partition, ApiError error) {

@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** CreatePartitions: gives topics more partitions. Answers when this broker's image has them. */
+/** Handles CreatePartitions. Responds once this broker's image has the new partitions. */
 public final class CreatePartitionsHandler
         implements AnsweringHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
 
@@ -38,8 +38,8 @@ public final class CreatePartitionsHandler
     private final Executor background;
 
     /**
-     * @param maxPartitions the most that one topic may have: {@code max.topic.partitions}
-     * @param background makes the answers
+     * @param maxPartitions {@code max.topic.partitions}, the limit per topic
+     * @param background builds the responses
      */
     public CreatePartitionsHandler(
             MetadataSource metadata, Authorizer authorizer, int maxPartitions, Executor background) {
@@ -93,14 +93,14 @@ public final class CreatePartitionsHandler
         if (topic.count() > maxPartitions) {
             return error(
                     Errors.INVALID_PARTITIONS,
-                    "A topic may have " + maxPartitions + " partitions (max.topic.partitions).");
+                    "A topic may have at most " + maxPartitions + " partitions (max.topic.partitions).");
         }
         Optional<TopicImage> existing = image.topic(topic.name());
         if (existing.isEmpty()) {
-            return Optional.empty(); // the quorum knows best
+            return Optional.empty(); // this image may be stale, so the quorum decides
         }
         if (existing.get().internal()) {
-            // What a group, say, has in its partition is looked for by a hash over their number.
+            // Keys such as group ids are mapped to partitions by a hash modulo the partition count.
             return error(
                     Errors.INVALID_PARTITIONS,
                     "The number of partitions of the internal topic " + topic.name() + " cannot be changed.");

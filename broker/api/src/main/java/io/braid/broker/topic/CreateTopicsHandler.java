@@ -36,9 +36,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * CreateTopics: checks names, configs and assignments, has the quorum create what is sound, and answers when this
- * broker's image has it, with the number of partitions, the replication factor and every effective config. One bad
- * topic does not hurt the others.
+ * Handles CreateTopics. Validates names, configs and assignments, and submits the valid topics to the quorum. Responds
+ * once this broker's image has them, with their partition count, replication factor and effective configs. An invalid
+ * topic does not affect the others.
  */
 public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
 
@@ -54,9 +54,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
     private final NewViewCheck views;
     private final Executor background;
 
-    /**
-     * @param background makes the answers, so that the thread on which commands complete does not
-     */
+    /** @param background builds the responses, to keep that work off the thread that completes commands */
     public CreateTopicsHandler(
             MetadataSource metadata, Authorizer authorizer, TopicCreator creator, Executor background) {
         this.metadata = metadata;
@@ -94,7 +92,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
         return response;
     }
 
-    // ---- what is asked
+    // ---- request
 
     private static Set<String> repeatedNames(CreateTopicsRequestData request) {
         Set<String> seen = new HashSet<>();
@@ -114,7 +112,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
                 : Optional.of(new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED, "Authorization failed."));
     }
 
-    /** What {@code topic} comes to, if it is sound. */
+    /** Returns the topic to create, assuming that {@code topic} is valid. */
     private NewTopic plan(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
         int partitions = topic.numPartitions();
         int replicas = topic.replicationFactor();
@@ -146,7 +144,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
                         .toList());
     }
 
-    // ---- what is answered
+    // ---- response
 
     private CreateTopicsResponseData response(
             Caller caller,
@@ -187,7 +185,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
         return response;
     }
 
-    /** What topics have in common whose settings are the same. */
+    /** The cache key for topics that have the same effective configs. */
     private record Described(Map<String, String> own, List<PrefixRules.Rule> rules) {}
 
     private List<CreatableTopicConfigs> describe(Described topics, DynamicConfigs dynamic) {

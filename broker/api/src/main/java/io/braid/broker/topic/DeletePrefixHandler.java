@@ -21,8 +21,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DeleteTopicsByPrefix: one command after the other, each for a bounded number of topics, so that neither the controllers nor this broker
- * have more in hand however many there are.
+ * Handles DeleteTopicsByPrefix. Submits sequential commands of a bounded number of topics each, which bounds the work
+ * in flight on the controllers and this broker.
  */
 public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixRequest, DeletePrefixResponse> {
     public static final int AT_ONCE = 5_000;
@@ -36,7 +36,7 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
 
     /**
      * @param enabled {@code delete.topic.enable}
-     * @param background looks for the topics
+     * @param background finds the topics
      */
     public DeletePrefixHandler(
             MetadataSource metadata,
@@ -72,14 +72,14 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
         return new DeletePrefixResponse(error);
     }
 
-    /** What one request does. Its steps come one after the other. */
+    /** The state of one request. Its steps run sequentially. */
     private final class Deletion {
         private final Caller caller;
         private final long endNs;
-        /** As they were when the request came: those that are made meanwhile stay. */
+        /** The matching topics when the request arrived; topics created later are not deleted. */
         private final List<String> found;
 
-        private int next; // of them
+        private int next; // index into found
         private String after;
         private int deleted;
         private long partitions;
@@ -130,7 +130,7 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
                         deleted == 0 ? new DeletePrefixResponse(result.error()) : progress(after));
             }
             for (int i = 0; i < some.size(); i++) {
-                if (result.items().get(i).ok()) { // else somebody else was faster
+                if (result.items().get(i).ok()) { // otherwise another request deleted it first
                     deleted++;
                     partitions += some.get(i).partitionCount();
                 }

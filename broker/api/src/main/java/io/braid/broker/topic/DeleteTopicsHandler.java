@@ -28,8 +28,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * DeleteTopics, by name or by id (version 6 on). Answers when the topics are gone from this broker's image; their data
- * goes later.
+ * Handles DeleteTopics by name or, from version 6, by id. Responds once the topics have left this broker's image; their
+ * data is deleted later.
  */
 public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
 
@@ -43,7 +43,7 @@ public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsR
 
     /**
      * @param enabled {@code delete.topic.enable}
-     * @param background makes the answers
+     * @param background builds the responses
      */
     public DeleteTopicsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
         this.metadata = metadata;
@@ -143,7 +143,7 @@ public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsR
                 || authorizer.allowsOnTopic(caller, AclOperation.DELETE, name);
     }
 
-    /** A topic asked for by its id is named only to those who may know the name. */
+    /** Reveals the name of a topic requested by id only to callers that may describe it. */
     private String nameToShow(TopicRef topic, ClusterImage image, Caller caller) {
         if (topic.id().equals(Uuid.ZERO_UUID)) {
             return topic.name();

@@ -28,8 +28,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * ElectLeaders. A partition's leader is that of its shard, so an election is one of shards: all partitions of a shard get
- * its outcome, and those that were not named change their leader too. The controllers decide.
+ * Handles ElectLeaders. A partition has the leader of its shard, so the controllers elect per shard. All partitions of
+ * a shard share the outcome, including those that the request did not list.
  */
 public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
 
@@ -44,9 +44,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
     private final Authorizer authorizer;
     private final Executor background;
 
-    /**
-     * @param background answers requests for all partitions
-     */
+    /** @param background serves requests for all partitions */
     public ElectLeadersHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.metadata = metadata;
         this.authorizer = authorizer;
@@ -81,7 +79,9 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
                         .thenApplyAsync(outcomes -> named(request, image, outcomes, memory), background);
     }
 
-    /** The outcome for each shard by its id; for all shards only of those that needed an election. */
+    /**
+     * Returns the outcome by shard id. An empty set selects all shards and reports only those that needed an election.
+     */
     private CompletableFuture<Map<Integer, ApiError>> elect(
             ElectLeadersRequestData request, Command.Election election, Set<Integer> shards) {
         return Deadline.within(

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What this broker stores of topics whose names begin alike, of the partitions that it leads: added up page by page, so that it takes
- * little memory however many they are. Thread-safe.
+ * Sums the bytes that this broker stores as leader for the topics with a prefix. Works page by page, so memory use does
+ * not depend on the number of topics. Thread-safe.
  */
 public final class LedBytes {
     private static final Caller ITSELF =
@@ -26,7 +26,9 @@ public final class LedBytes {
         this.sums = new TopicSumsHandler(nodeId, metadata, Authorizer.ALLOW_ALL, logDirs, names, background);
     }
 
-    /** Bytes of batches. Looks at the first topics on this thread, and at the others in the background. */
+    /**
+     * Returns the total size of the batches. Scans the first page on the calling thread and the rest in the background.
+     */
     public CompletableFuture<Long> of(String prefix) {
         return from(prefix, TopicPlace.START, 0);
     }

@@ -21,7 +21,9 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.On
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListPartitionReassignments: the partitions of shards that move, with the replicas that are added and removed. */
+/**
+ * Handles ListPartitionReassignments: lists the partitions of moving shards, with the replicas being added and removed.
+ */
 public final class ListPartitionReassignmentsHandler
         implements ChargingHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
 
@@ -32,7 +34,7 @@ public final class ListPartitionReassignmentsHandler
     private final Authorizer authorizer;
     private final Executor background;
 
-    /** @param background looks at all partitions, when a shard moves */
+    /** @param background scans all partitions while a shard is moving */
     public ListPartitionReassignmentsHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.metadata = metadata;
         this.authorizer = authorizer;

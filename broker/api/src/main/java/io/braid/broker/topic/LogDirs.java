@@ -6,16 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What this broker stores, and where. Safe for any thread; nothing here blocks. */
+/** Describes this broker's log directories and their contents. Thread-safe and non-blocking. */
 public interface LogDirs {
 
     /**
-     * One of {@code log.dirs}.
+     * One entry of {@code log.dirs}.
      *
-     * @param path absolute
-     * @param error {@link Errors#NONE}, or {@link Errors#KAFKA_STORAGE_ERROR} when the directory is offline
-     * @param totalBytes of the volume, -1 when unknown
-     * @param usableBytes of the volume, -1 when unknown
+     * @param path the absolute path
+     * @param error {@link Errors#NONE}, or {@link Errors#KAFKA_STORAGE_ERROR} if the directory is offline
+     * @param totalBytes the size of the volume, or -1 if unknown
+     * @param usableBytes the free space of the volume, or -1 if unknown
      */
     record Directory(String path, Errors error, long totalBytes, long usableBytes) {
         public Directory {
@@ -24,29 +24,28 @@ public interface LogDirs {
         }
     }
 
-    /** A partition by the id of its topic. */
+    /** A partition identified by topic id. */
     record Partition(Uuid topicId, int partition) {}
 
     /**
-     * A partition of which something is stored.
+     * A partition with stored data.
      *
-     * @param sizeBytes of its batches
-     * @param logStartOffset of its first record
-     * @param nextOffset behind its last record
+     * @param sizeBytes the size of its batches
+     * @param logStartOffset the offset of its first record
+     * @param nextOffset the log end offset
      */
     record Stored(Partition partition, long sizeBytes, long logStartOffset, long nextOffset) {}
 
-    /** The directories, in the order in which they were configured; at least one. */
+    /** Returns the directories in configuration order; never empty. */
     List<Directory> directories();
 
-    /** In which of {@link #directories} the shard lies, or will lie once something is written to it. */
+    /** Returns the index in {@link #directories} where the shard is stored, or will be once it is written. */
     int directoryOf(int shardId);
 
     /**
-     * What is stored of some partitions of a shard, or of all. Partitions to which nothing was ever written are left
-     * out. Completes on any thread.
+     * Describes the stored partitions of a shard, omitting those that were never written. Completes on any thread.
      *
-     * @param wanted partitions that live in the shard; empty for all that it stores
+     * @param wanted partitions of the shard, or empty for all
      */
     CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted);
 }

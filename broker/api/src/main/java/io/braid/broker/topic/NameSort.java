@@ -3,11 +3,12 @@ package io.braid.broker.topic;
 import java.util.Arrays;
 
 /**
- * Sorts names many of which begin alike. Comparing two strings waits for memory several times, and a million names take twenty million comparisons;
- * so the next few characters of each name are packed into a number with its place, and numbers are sorted.
+ * Sorts names that often share a prefix. Each string comparison incurs several cache misses, and a million names need
+ * twenty million comparisons. This class instead packs the next few characters of each name and its index into a long,
+ * and sorts the longs.
  */
 final class NameSort {
-    /** Of an ASCII character, and of an end that comes before all of them. */
+    /** Enough for an ASCII character or for the end of the string, which sorts first. */
     private static final int CHARACTER_BITS = 7;
 
     private static final int FEW = 32;
@@ -22,7 +23,7 @@ final class NameSort {
         new NameSort(names).sort(0, names.length, 0);
     }
 
-    /** Sorts a part of which all names begin with the same {@code alike} characters. */
+    /** Sorts a range whose names share their first {@code alike} characters. */
     private void sort(int from, int to, int alike) {
         int count = to - from;
         int common = count < FEW ? alike : common(from, to, alike);
@@ -47,7 +48,7 @@ final class NameSort {
         }
     }
 
-    /** How many characters all names of a part have in common. */
+    /** Returns the length of the common prefix of a range. */
     private int common(int from, int to, int atLeast) {
         String first = names[from];
         int common = first.length();
@@ -62,7 +63,10 @@ final class NameSort {
         return common;
     }
 
-    /** For each name some characters, and behind them its place; empty where one is not ASCII, which a topic's never is. */
+    /**
+     * Packs some characters of each name, followed by its index. Returns an empty array for non-ASCII characters, which
+     * topic names never have.
+     */
     private long[] keys(int from, int to, int start, int characters, int indexBits) {
         long[] keys = new long[to - from];
         for (int i = 0; i < keys.length; i++) {

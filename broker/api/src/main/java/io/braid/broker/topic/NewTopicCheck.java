@@ -22,8 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * What a broker can say against a topic to be created, in Kafka's words and order; the quorum checks again what it must.
- * Immutable.
+ * Validates a new topic on the broker, with Kafka's messages and order of checks. The quorum repeats the checks that
+ * depend on its state. Immutable.
  */
 final class NewTopicCheck {
 
@@ -35,14 +35,14 @@ final class NewTopicCheck {
         this.maxPartitions = maxPartitions;
     }
 
-    /** Why {@code topic} cannot be created; empty when nothing speaks against it. */
+    /** Returns why {@code topic} cannot be created, or empty if it is valid. */
     Optional<ApiError> refusal(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
         return name(image, topic.name())
                 .or(() -> configs(image, dynamic, topic))
                 .or(() -> topic.assignments().isEmpty() ? numbers(topic) : assignments(image, topic));
     }
 
-    /** The configs of {@code topic} that have a value. */
+    /** Returns the configs of {@code topic} that have a value. */
     static Map<String, String> overrides(CreatableTopic topic) {
         Map<String, String> overrides = new TreeMap<>();
         for (CreatableTopicConfig config : topic.configs()) {
@@ -108,7 +108,7 @@ final class NewTopicCheck {
         return partitions > maxPartitions
                 ? error(
                         Errors.INVALID_PARTITIONS,
-                        "A topic may have " + maxPartitions + " partitions (max.topic.partitions).")
+                        "A topic may have at most " + maxPartitions + " partitions (max.topic.partitions).")
                 : Optional.empty();
     }
 

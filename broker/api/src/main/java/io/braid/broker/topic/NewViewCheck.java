@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** What speaks against a topic to be created because it is a view. Thread-safe. */
+/** The additional validation for a new topic that is a view. Thread-safe. */
 final class NewViewCheck {
     private final Authorizer authorizer;
 
@@ -22,7 +22,10 @@ final class NewViewCheck {
         return topic.configs().find(TopicImage.VIEW_OF) != null;
     }
 
-    /** Why it cannot be; empty for what is no view, too. The topic's settings are valid. */
+    /**
+     * Returns why the view cannot be created, or empty if it is valid or not a view. The topic's configs must already
+     * be valid.
+     */
     Optional<ApiError> refusal(Caller caller, CreatableTopic topic) {
         if (!isView(topic)) {
             return Optional.empty();
@@ -31,12 +34,13 @@ final class NewViewCheck {
         if (!authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix)) {
             return Optional.of(new ApiError(
                     Errors.TOPIC_AUTHORIZATION_FAILED,
-                    "A view of '" + prefix + "' takes the right to read all topics that begin so."));
+                    "Creating a view of '" + prefix + "' requires READ permission on all topics with that prefix."));
         }
         if (!topic.assignments().isEmpty() || topic.numPartitions() > 1) {
             return Optional.of(new ApiError(
                     Errors.INVALID_PARTITIONS,
-                    "A view has a partition for each shard of what it shows: leave their number and places out."));
+                    "A view has one partition for each shard of its source topics; omit the partition count and"
+                            + " the replica assignment."));
         }
         return Optional.empty();
     }

@@ -13,19 +13,19 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * What becomes of replica lists that a client gives for single partitions. A partition lives in a shard and has the
- * shard's replicas, so a list is accepted when it says what the partition gets anyway: always on a cluster of one
- * broker, and on larger ones where all shards of the pool have the same replicas in the same order. Anything else is
- * refused with a message that says why.
+ * Validates manual replica assignments. A partition has the replicas of its shard, so an assignment is accepted only if
+ * it matches what the partition would get anyway. That is always the case with one broker, and otherwise if all shards
+ * of the pool have the same replicas in the same order. Other assignments are rejected with an explanation.
  */
 final class ReplicaAssignments {
 
-    static final String PLACED_BY_SHARD = "A partition has the replicas of the shard it lives in, and cannot be placed"
-            + " on its own: leave the assignment out, and move whole shards instead (braid shards move).";
+    static final String PLACED_BY_SHARD =
+            "A partition has the replicas of its shard and cannot be assigned individually; omit the"
+                    + " assignment, and move entire shards instead (braid shards move).";
 
     private ReplicaAssignments() {}
 
-    /** What is wrong with the list as such, in Kafka's words; empty when nothing is. */
+    /** Returns Kafka's error for a malformed replica list, or empty if it is well formed. */
     static Optional<ApiError> malformed(ClusterImage image, List<Integer> replicas) {
         if (replicas.isEmpty()) {
             return invalid("The manual partition assignment includes an empty replica list.");
@@ -45,9 +45,9 @@ final class ReplicaAssignments {
     }
 
     /**
-     * Why partitions of a new topic cannot have {@code lists} as their replicas; empty when they get just these.
+     * Returns an error unless a new topic's partitions would get exactly the replicas in {@code lists}.
      *
-     * @param poolClass of the pool in which the topic comes to lie
+     * @param poolClass the class of the pool that will hold the topic
      */
     static Optional<ApiError> misplaced(ClusterImage image, PoolClass poolClass, Collection<List<Integer>> lists) {
         Optional<PoolImage> pool = image.pools().stream()
@@ -57,7 +57,7 @@ final class ReplicaAssignments {
         return had.size() == 1 && had.containsAll(new HashSet<>(lists)) ? Optional.empty() : invalid(PLACED_BY_SHARD);
     }
 
-    /** Why a list differs from what all shards of {@code pool} have; empty when it does not. */
+    /** Returns an error unless all shards of {@code pool} have exactly these replicas. */
     static Optional<ApiError> misplaced(ClusterImage image, PoolImage pool, List<Integer> replicas) {
         return replicasIn(image, pool).equals(List.of(replicas)) ? Optional.empty() : invalid(PLACED_BY_SHARD);
     }
@@ -70,7 +70,7 @@ final class ReplicaAssignments {
                 .toList();
     }
 
-    /** What the shards of a pool will have that is still to be made, where that is known: on a single broker. */
+    /** Returns the replicas of a pool that does not exist yet, which are known only if the cluster has one broker. */
     private static List<List<Integer>> onlyBroker(ClusterImage image) {
         return image.brokers().size() == 1
                 ? image.brokers().stream().map(BrokerImage::id).map(List::of).toList()

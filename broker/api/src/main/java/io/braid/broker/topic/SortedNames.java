@@ -10,15 +10,18 @@ import java.util.RandomAccess;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Names in order, each once, in blocks: a list with other names shares the blocks in which nothing changed. Immutable; takes some 5 bytes a name. */
+/**
+ * A sorted list of unique names, stored in blocks so that a modified copy shares the unchanged blocks. Immutable; uses
+ * about 5 bytes per name.
+ */
 final class SortedNames extends AbstractList<String> implements RandomAccess {
     static final SortedNames EMPTY = new SortedNames(new String[0][]);
 
-    /** A block that grows beyond twice as many is split. */
+    /** A block is split when it exceeds twice this size. */
     static final int BLOCK = 512;
 
     private final String[][] blocks;
-    /** The index of each block's first name, and behind them the number of all. */
+    /** The index of each block's first name, followed by the total count. */
     private final int[] starts;
 
     private SortedNames(String[][] blocks) {
@@ -29,7 +32,7 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         }
     }
 
-    /** @param names in any order, each once; the array is used up */
+    /** @param names unique names in any order; the array is sorted in place */
     static SortedNames of(String[] names) {
         NameSort.sort(names);
         List<String[]> blocks = new ArrayList<>();
@@ -43,7 +46,7 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         }
     }
 
-    /** The list without some names and with others; a name may be among both, and then is in the list. */
+    /** Returns a copy with {@code gone} removed and {@code come} added. A name in both is retained. */
     SortedNames with(Collection<String> gone, Collection<String> come) {
         SortedMap<String, Boolean> changes = new TreeMap<>();
         gone.forEach(name -> changes.put(name, false));
@@ -52,7 +55,7 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
             return this;
         }
         List<String[]> result = new ArrayList<>(blocks.length + 1);
-        int next = 0; // block
+        int next = 0; // block index
         while (!changes.isEmpty()) {
             int at = blockOf(changes.firstKey());
             result.addAll(Arrays.asList(blocks).subList(next, Math.min(at, blocks.length)));
@@ -70,7 +73,7 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         return new SortedNames(result.toArray(String[][]::new));
     }
 
-    /** The block that has a name, or would have it. */
+    /** Returns the block that contains or would contain a name. */
     private int blockOf(String name) {
         int low = 0;
         int high = blocks.length - 1;
@@ -101,7 +104,7 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         return names.toArray(String[]::new);
     }
 
-    /** Those that begin with {@code prefix}, from {@code first} on: a view, which costs a search. */
+    /** Returns a view of the names with {@code prefix}, starting at {@code first}. Costs a binary search. */
     List<String> from(String prefix, String first) {
         int end = prefix.isEmpty() ? size() : position(prefix + Character.MAX_VALUE);
         int begin = position(first.compareTo(prefix) > 0 ? first : prefix);

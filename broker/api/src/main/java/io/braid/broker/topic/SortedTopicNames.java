@@ -7,29 +7,29 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The names of all topics in order, for answers that go through them page by page. It is made when it is first asked
- * for, and then kept up with what changes: a page costs its own size, and what changed since the page before.
+ * The sorted names of all topics, for paginated responses. The list is built on first use and then updated
+ * incrementally, so a page costs its own size plus the changes since the previous page.
  *
- * <p>Safe for any thread; the first call sorts all names, so call it where that may take its time (half a second for a
- * million). Some 5 bytes of heap a topic.
+ * <p>Thread-safe. The first call sorts all names, which takes half a second per million, so make it on a background
+ * thread. Uses about 5 bytes of heap per topic.
  */
 public final class SortedTopicNames {
 
-    /** Where more than one in so many changed, sorting again is cheaper than putting them in their places. */
+    /** If more than one topic in this many has changed, sorting again is cheaper than an incremental update. */
     private static final int MANY_CHANGES = 4;
 
     private ClusterImage image = ClusterImage.EMPTY;
     private SortedNames names = SortedNames.EMPTY;
 
-    /** The names in {@code wanted}, or in a newer image that was asked for before. */
+    /** Returns the names in {@code wanted}, or in a newer image if one was already requested. */
     public synchronized List<String> of(ClusterImage wanted) {
         return upTo(wanted);
     }
 
     /**
-     * The names that begin with {@code prefix}, from {@code first} on: a view, which costs a search.
+     * Returns a view of the names with {@code prefix}, starting at {@code first}. Costs a binary search.
      *
-     * @param first "" for all of them
+     * @param first "" for all names
      */
     public synchronized List<String> of(ClusterImage wanted, String prefix, String first) {
         return upTo(wanted).from(prefix, first);

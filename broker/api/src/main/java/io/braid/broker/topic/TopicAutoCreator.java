@@ -10,14 +10,14 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Creates topics that clients ask for and that do not exist, with the cluster's default settings. Requests for a name
- * that is being created join that creation, so that a thousand producers that start at once cause one command.
+ * Auto-creates missing topics with the cluster's default settings. Requests for a topic that is being created share
+ * that creation, so a thousand producers that start together cause one command.
  *
- * <p>Safe for any thread.
+ * <p>Thread-safe.
  */
 public final class TopicAutoCreator {
 
-    /** Names being created at a time; further ones are answered as unknown, which clients retry. */
+    /** The maximum number of concurrent creations. Further topics are reported as unknown, and clients retry. */
     private static final int MAX_CREATING = 10_000;
 
     private final TopicCreator creator;
@@ -28,10 +28,10 @@ public final class TopicAutoCreator {
     }
 
     /**
-     * Creates those of {@code names} that may be created, and completes when this broker's image has them or the
-     * creation has failed.
+     * Creates the eligible topics among {@code names}. Completes once this broker's image has them or the creation has
+     * failed.
      *
-     * @return why a name was not created, for each that was not
+     * @return the error for each topic that was not created
      */
     public CompletableFuture<Map<String, Errors>> create(Collection<String> names) {
         Map<String, CompletableFuture<Errors>> results = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ public final class TopicAutoCreator {
         if (!Topic.isValid(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
-        // The cluster's own topics are made by their owners, with settings of their own.
+        // Internal topics are created by their coordinators, with dedicated settings.
         return Topic.isInternal(name)
                         || name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
                         || creating.size() >= MAX_CREATING
@@ -74,7 +74,7 @@ public final class TopicAutoCreator {
             for (Map.Entry<String, CompletableFuture<Errors>> each : mine.entrySet()) {
                 creating.remove(each.getKey(), each.getValue());
                 Errors error = thrown != null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : errors.get(each.getKey());
-                // Somebody else was faster: the name is there, or was and is gone again.
+                // Another request created the topic first; it may since have been deleted.
                 each.getValue().complete(error == Errors.TOPIC_ALREADY_EXISTS ? Errors.NONE : error);
             }
         });

@@ -24,10 +24,10 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Has topics created by the quorum, as many at a time as a command takes. Safe for any thread. */
+/** Submits topic creations to the quorum, batched into commands. Thread-safe. */
 public final class TopicCreator {
 
-    /** Bounds of one command, well below those of the quorum. */
+    /** The limits of one command, well below those of the quorum. */
     private static final int MAX_TOPICS = 10_000;
 
     private static final int MAX_BYTES = 2 << 20;
@@ -38,9 +38,7 @@ public final class TopicCreator {
     private final TopicDefaults defaults;
     private final PoolPolicy policy;
 
-    /**
-     * @param nodeId this broker, whose dynamic configs give topics their defaults
-     */
+    /** @param nodeId this broker's id; its dynamic configs provide the topic defaults */
     public TopicCreator(
             int nodeId, MetadataSource metadata, TopicConfigs configs, TopicDefaults defaults, PoolPolicy policy) {
         this.nodeId = nodeId;
@@ -58,20 +56,20 @@ public final class TopicCreator {
         return configs;
     }
 
-    /** The numbers of a topic with this name whose creator does not say. */
+    /** Returns the default partition count and replication factor for a topic name. */
     TopicDefaults defaults(ClusterImage image, String name) {
         return defaults.under(image.prefixRules(), name);
     }
 
-    /** What AlterConfigs has set on this broker and on all, in {@code image}. */
+    /** Returns the dynamic configs of this broker and of the cluster in {@code image}. */
     DynamicConfigs dynamic(ClusterImage image) {
         return DynamicConfigs.of(image, nodeId);
     }
 
     /**
-     * A topic to create, under a new random id.
+     * Returns a topic to create, with a new random id.
      *
-     * @param replicationFactor {@link TopicDefaults#OF_THE_CLUSTER} for as many as there are brokers, up to 3
+     * @param replicationFactor {@link TopicDefaults#OF_THE_CLUSTER} for the number of brokers, up to 3
      */
     NewTopic plan(
             ClusterImage image,
@@ -82,7 +80,7 @@ public final class TopicCreator {
             Map<String, String> asked) {
         Map<String, String> overrides = new TreeMap<>(asked);
         if (Topic.isInternal(name)) {
-            // Made by hand it must not lose by age what its owner counts on, such as committed offsets.
+            // A manually created internal topic must not lose data such as committed offsets to time-based retention.
             overrides.putIfAbsent(TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_COMPACT);
         }
         Map<String, String> all = withRules(image, name, overrides);
@@ -98,19 +96,19 @@ public final class TopicCreator {
                 Configs.of(overrides));
     }
 
-    /** The rules that a topic with this name falls under, the longest prefix first. */
+    /** Returns the prefix rules that apply to a topic name, longest prefix first. */
     public static List<PrefixRules.Rule> rules(ClusterImage image, String name) {
         return Topic.isInternal(name) ? List.of() : image.prefixRules().of(name);
     }
 
-    /** What a topic has if {@code own} is set on it: that, and what its rules say. */
+    /** Returns {@code own} merged with the settings from the topic's prefix rules. */
     static Map<String, String> withRules(ClusterImage image, String name, Map<String, String> own) {
         return Topic.isInternal(name) ? own : image.prefixRules().settings(name, Configs.of(own));
     }
 
     /**
-     * Creates topics, or says what would become of them. Completes when this broker's image has those that were created,
-     * with one item for each topic, in order.
+     * Creates or only validates topics. Completes once this broker's image has the created ones, with one item per
+     * topic, in order.
      */
     CompletableFuture<List<CommandResult.Item>> create(List<NewTopic> topics, boolean validateOnly) {
         List<CompletableFuture<List<CommandResult.Item>>> results = new ArrayList<>();
@@ -134,7 +132,7 @@ public final class TopicCreator {
                         results.stream().flatMap(items -> items.join().stream()).toList());
     }
 
-    /** Creates topics with the defaults; the result has an error, or {@link Errors#NONE}, for each name. */
+    /** Creates topics with the defaults, and returns the error or {@link Errors#NONE} for each name. */
     CompletableFuture<Map<String, Errors>> createWithDefaults(Collection<String> names) {
         ClusterImage image = metadata.image();
         DynamicConfigs dynamic = dynamic(image);

@@ -9,25 +9,27 @@ import io.braid.image.PrefixRules;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * What a topic gets whose creator does not say, and what it may have. Immutable.
+ * The defaults and limits of a new topic. Immutable.
  *
- * @param partitions {@code num.partitions}, {@link #OF_THE_CLUSTER} where that is not set
- * @param replicationFactor {@code default.replication.factor}, {@link #OF_THE_CLUSTER} where that is not set
- * @param maxPartitions the most that one topic may have: {@code max.topic.partitions}
+ * @param partitions {@code num.partitions}, or {@link #OF_THE_CLUSTER} if it is not set
+ * @param replicationFactor {@code default.replication.factor}, or {@link #OF_THE_CLUSTER} if it is not set
+ * @param maxPartitions {@code max.topic.partitions}, the limit per topic
  */
 public record TopicDefaults(int partitions, int replicationFactor, int maxPartitions) {
 
-    /** What the controllers have as their default. */
+    /** Selects the controllers' default. */
     public static final int OF_THE_CLUSTER = NewTopic.DEFAULT_COUNT;
 
-    /** The partitions to ask controllers for; those of a cluster that is not upgraded yet have no default of their own. */
+    /**
+     * Returns the partition count to request. The controllers of a cluster that is not upgraded yet have no default.
+     */
     int partitionsIn(ClusterImage image) {
         return partitions == OF_THE_CLUSTER && image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT
                 ? 1
                 : partitions;
     }
 
-    /** The same, where the rules for a name do not say otherwise. */
+    /** Returns these defaults, overridden by the prefix rules for a topic name. */
     TopicDefaults under(PrefixRules rules, String name) {
         Configs set = Topic.isInternal(name) ? Configs.EMPTY : rules.settings(name, Configs.EMPTY);
         String ruledPartitions = set.get(RuleKeys.PARTITIONS.name());

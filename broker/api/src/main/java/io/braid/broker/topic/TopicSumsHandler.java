@@ -24,13 +24,14 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * SumTopics: what topics whose names begin alike have together, of a bounded stretch of them. What is stored is looked up for the
- * partitions that this broker leads, so a request costs its stretch, however much else there is. Internal topics are left out.
+ * Handles SumTopics: returns totals by prefix for a bounded range of topics. Storage is looked up only for the
+ * partitions in the range that this broker leads, so the cost does not depend on the size of the cluster. Omits
+ * internal topics.
  */
 public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest, TopicSumsResponse> {
-    /** Partitions of a page that says what is stored. */
+    /** The number of partitions per page if storage is included. */
     public static final int MAX_PARTITIONS = 20_000;
-    /** Topics of a page that only counts. */
+    /** The number of topics per page if only counts are included. */
     static final int MAX_TOPICS = 200_000;
 
     private final int nodeId;
@@ -83,14 +84,14 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
         return new TopicSumsResponse(error);
     }
 
-    /** The topics of one request. */
+    /** The range of topics that one request covers. */
     private final class Stretch {
         private final ClusterImage image;
         private final TopicSumsRequest request;
         private final List<TopicSum> sums = new ArrayList<>();
-        /** Index of the sum that a topic counts for. */
+        /** The index in {@code sums} for each topic. */
         private final Map<Uuid, Integer> sumOf = new HashMap<>();
-        /** By shard. */
+        /** The partitions that this broker leads, by shard. */
         private final Map<Integer, List<Partition>> ledHere = new HashMap<>();
 
         Stretch(ClusterImage image, TopicSumsRequest request) {
@@ -98,7 +99,7 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
             this.request = request;
         }
 
-        /** Counts topics and partitions; returns where the stretch ends. */
+        /** Counts topics and partitions, and returns the end of the range. */
         TopicPlace walk(Caller caller) {
             TopicPlace begin = request.from();
             TopicPlace end = request.end();

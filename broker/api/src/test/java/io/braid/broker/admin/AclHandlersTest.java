@@ -30,12 +30,12 @@ class AclHandlersTest {
     }
 
     @Test
-    void aclsAreMadeFoundAndTakenAway() {
+    void aclsAreCreatedDescribedAndDeleted() {
         AclCreation orders = acl("orders", PatternType.PREFIXED, "User:a");
         AclCreation group = acl("readers", PatternType.LITERAL, "User:a").setResourceType(ResourceType.GROUP.code());
         assertThat(create(orders, group, acl("*", PatternType.LITERAL, "User:b")))
                 .containsOnly("");
-        assertThat(create(orders)).as("once more").containsOnly("");
+        assertThat(create(orders)).as("duplicate creation").containsOnly("");
 
         assertThat(describe(filter(null, PatternType.ANY, null))).hasSize(3);
         assertThat(describe(filter(null, PatternType.ANY, "User:a")))
@@ -59,7 +59,7 @@ class AclHandlersTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedAndTheRestIsMade() {
+    void invalidAclsAreRejectedAndValidOnesCreated() {
         assertThat(create(
                         acl("", PatternType.LITERAL, "User:a"),
                         acl("t", PatternType.MATCH, "User:a"),
@@ -73,7 +73,7 @@ class AclHandlersTest {
                         "INVALID_REQUEST: Invalid empty resource name",
                         "INVALID_REQUEST: Invalid patternType MATCH",
                         "INVALID_REQUEST: expected a string in format principalType:principalName but got alice",
-                        "INVALID_REQUEST: 10.0.0.0/40 is no network such as 10.0.0.0/8",
+                        "INVALID_REQUEST: 10.0.0.0/40 is not a valid network in CIDR notation, such as 10.0.0.0/8",
                         "INVALID_REQUEST: The only valid name for the CLUSTER resource is kafka-cluster",
                         "INVALID_REQUEST: Invalid operation ANY",
                         "INVALID_REQUEST: Invalid permissionType ANY",

@@ -53,7 +53,7 @@ class ClusterHandlersTest {
     class ApiVersions {
 
         @Test
-        void listsExactlyWhatHasHandlersAndTheFeatures() {
+        void listsExactlyTheHandledApisAndFeatures() {
             for (short version : ApiKeys.API_VERSIONS.allVersions()) {
                 ApiVersionsResponseData answer = cluster.send(ApiKeys.API_VERSIONS, version, request(version));
 
@@ -97,7 +97,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesIllegalNamesOfClientSoftware() {
+        void rejectsIllegalClientSoftwareNames() {
             for (int version = 3; version <= 5; version++) {
                 for (String name : List.of("", "no spaces", "-dash")) {
                     ApiVersionsRequestData request = request(version).setClientSoftwareName(name);
@@ -108,7 +108,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void sendsAClientAwayThatMeansAnotherClusterOrNode() {
+        void requiresRebootstrapForWrongClusterOrNode() {
             assertThat(error(request(5).setClusterId("local").setNodeId(1))).isEqualTo(Errors.NONE);
             assertThat(error(request(5).setClusterId("other").setNodeId(1))).isEqualTo(Errors.REBOOTSTRAP_REQUIRED);
             assertThat(error(request(5).setClusterId("local").setNodeId(2))).isEqualTo(Errors.REBOOTSTRAP_REQUIRED);
@@ -131,7 +131,7 @@ class ClusterHandlersTest {
     class DescribeCluster {
 
         @Test
-        void listsBrokersAndTheFencedOnesWhenAsked() {
+        void listsFencedBrokersOnlyOnRequest() {
             long epoch = cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9093);
             cluster.controller.apply(new Command.FenceBroker(2, epoch));
 
@@ -155,7 +155,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesToDescribeControllers() {
+        void rejectsControllerEndpointType() {
             assertThat(ask(1, new DescribeClusterRequestData().setEndpointType((byte) 2))
                             .errorCode())
                     .isEqualTo(Errors.MISMATCHED_ENDPOINT_TYPE.code());
@@ -173,7 +173,7 @@ class ClusterHandlersTest {
     class DescribeQuorum {
 
         @Test
-        void showsTheQuorumAsThePartitionOfTheMetadataTopic() {
+        void describesQuorumAsMetadataTopicPartition() {
             for (short version : ApiKeys.DESCRIBE_QUORUM.allVersions()) {
                 DescribeQuorumResponseData answer = ask(version, "__cluster_metadata", 0);
                 DescribeQuorumResponseData.PartitionData partition =
@@ -194,7 +194,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void knowsNoOtherPartition() {
+        void rejectsOtherPartitions() {
             assertThat(ask(2, "orders", 0).topics().get(0).partitions().get(0).errorCode())
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             assertThat(ask(2, "__cluster_metadata", 1)
@@ -207,7 +207,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesCallersWithoutTheRight() {
+        void deniesUnauthorizedCallers() {
             cluster.authorizer = (caller, operation, type, name) -> false;
 
             assertThat(ask(2, "__cluster_metadata", 0).errorCode())
@@ -230,7 +230,7 @@ class ClusterHandlersTest {
     class Reassignments {
 
         @Test
-        void succeedsWhenThePartitionIsThereAlready() {
+        void succeedsWhenReplicasAlreadyMatch() {
             cluster.create("a", 2);
 
             for (short version : ApiKeys.ALTER_PARTITION_REASSIGNMENTS.allVersions()) {
@@ -239,7 +239,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesAMoveAndNamesTheShard() {
+        void rejectsReassignmentAndNamesTheShard() {
             TopicImage topic = cluster.create("a", 2);
             cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9093);
 
@@ -249,7 +249,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesWhatDoesNotExist() {
+        void rejectsUnknownTopicsAndPartitions() {
             cluster.create("a", 2);
 
             assertThat(error(alter(1, "missing", 0, List.of(1)))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -261,7 +261,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void listsNone() {
+        void listsNothingWithoutMoves() {
             ListPartitionReassignmentsResponseData answer = cluster.send(
                     ApiKeys.LIST_PARTITION_REASSIGNMENTS,
                     0,
@@ -271,7 +271,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesCallersWithoutTheRight() {
+        void deniesUnauthorizedCallers() {
             cluster.authorizer = (caller, operation, type, name) -> false;
 
             AlterPartitionReassignmentsResponseData alter = send(1, "a", 0, List.of(1));
@@ -309,7 +309,7 @@ class ClusterHandlersTest {
     class ElectLeaders {
 
         @Test
-        void saysThatNoElectionIsNeeded() {
+        void reportsThatNoElectionIsNeeded() {
             cluster.create("a", 1);
 
             for (short version : ApiKeys.ELECT_LEADERS.allVersions()) {
@@ -321,7 +321,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void saysWhenThereIsNobodyToElect() {
+        void reportsThatNoEligibleLeaderIsAvailable() {
             cluster.create("a", 1);
             long epoch = cluster.image().broker(1).orElseThrow().epoch();
             cluster.controller.apply(new Command.FenceBroker(1, epoch));
@@ -363,7 +363,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void namesNothingOfAllWhenAllIsWell() {
+        void electionOfAllPartitionsReturnsNothingInHealthyCluster() {
             cluster.create("a", 100);
 
             ElectLeadersResponseData all =
@@ -373,7 +373,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesUnknownTypesAndCallersWithoutTheRight() {
+        void rejectsUnknownTypesAndUnauthorizedCallers() {
             cluster.create("a", 1);
 
             assertThat(send(2, 7, "a", 0).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
@@ -402,7 +402,7 @@ class ClusterHandlersTest {
     class DescribeLogDirs {
 
         @Test
-        void givesTheSizesOfWhatIsAskedForAndZeroForWhatIsEmpty() {
+        void returnsSizesOfRequestedPartitionsAndZeroForEmptyOnes() {
             TopicImage topic = cluster.create("a", 3);
             cluster.logDirs = new StoredInTwo(topic, 1, 50_000);
 
@@ -422,7 +422,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void leavesOutEmptyPartitionsWhenAllAreAskedFor() {
+        void omitsEmptyPartitionsWhenAllAreRequested() {
             TopicImage topic = cluster.create("a", 3);
             cluster.logDirs = new StoredInTwo(topic, 1, 50_000);
 
@@ -432,7 +432,7 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void refusesCallersWithoutTheRight() {
+        void deniesUnauthorizedCallers() {
             cluster.authorizer = (caller, operation, type, name) -> false;
 
             DescribeLogDirsResponseData answer =
@@ -452,7 +452,7 @@ class ClusterHandlersTest {
             return sizes;
         }
 
-        /** Two directories, the second offline; one partition has data. Shards lie in both. */
+        /** Two directories that both hold shards; the second is offline. One partition has data. */
         private record StoredInTwo(TopicImage topic, int partition, long size) implements LogDirs {
             @Override
             public List<Directory> directories() {
@@ -482,7 +482,7 @@ class ClusterHandlersTest {
     class Acls {
 
         @Test
-        void areAnsweredWithSecurityDisabled() {
+        void failWithSecurityDisabled() {
             for (short version : ApiKeys.DESCRIBE_ACLS.allVersions()) {
                 DescribeAclsResponseData described =
                         cluster.send(ApiKeys.DESCRIBE_ACLS, version, new DescribeAclsRequestData());

@@ -38,7 +38,7 @@ class ConfigHandlersTest {
     class Describe {
 
         @Test
-        void givesEveryConfigOfATopicWithItsSourceInEveryVersion() {
+        void describesEveryTopicConfigWithItsSourceInEveryVersion() {
             cluster.create("a", 1, Map.of("retention.ms", "777777"));
 
             for (short version : ApiKeys.DESCRIBE_CONFIGS.allVersions()) {
@@ -72,7 +72,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void givesOnlyTheKeysAskedForAndNoSynonymsUnasked() {
+        void returnsOnlyRequestedKeysAndNoUnrequestedSynonyms() {
             cluster.create("a", 1);
             DescribeConfigsRequestData request = new DescribeConfigsRequestData()
                     .setResources(List.of(new DescribeConfigsResource()
@@ -87,7 +87,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void givesEachOfManyTopicsItsOwnConfigs() {
+        void describesEachOfManyTopicsWithItsOwnConfigs() {
             Map<String, String> wanted =
                     new TreeMap<>(Map.of("a", "1", "b", "604800000", "c", "604800000", "d.1", "3"));
             wanted.put("d.2", "2");
@@ -119,7 +119,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void givesTheConfigsOfThisBroker() {
+        void describesConfigsOfThisBroker() {
             cluster.config = Map.of("num.partitions", "4");
 
             DescribeConfigsResult result = describe(4, ConfigResource.Type.BROKER, "1", true);
@@ -139,7 +139,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void showsTheReplicasThatATopicGetsByDefault() {
+        void showsEffectiveDefaultReplicationFactor() {
             for (int brokers = 1; brokers <= 4; brokers++) {
                 DescribeConfigsResult result = describe(4, ConfigResource.Type.BROKER, "1", true);
                 assertThat(entry(result, "default.replication.factor").value())
@@ -151,7 +151,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void refusesWhatItCannotTell() {
+        void rejectsUnknownAndInvalidResources() {
             assertThat(error(describe(4, ConfigResource.Type.TOPIC, "missing", false)))
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
             assertThat(error(describe(4, ConfigResource.Type.TOPIC, "bad topic!", false)))
@@ -181,7 +181,7 @@ class ConfigHandlersTest {
     class Incremental {
 
         @Test
-        void setsAndUnsetsInEveryVersion() {
+        void setsAndDeletesInEveryVersion() {
             cluster.create("a", 1);
             for (short version : ApiKeys.INCREMENTAL_ALTER_CONFIGS.allVersions()) {
                 assertThat(alter(version, ConfigResource.Type.TOPIC, "a", op(Kind.SET, "retention.ms", "60001")))
@@ -196,7 +196,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void appendsToAndSubtractsFromWhatIsSetOrInherited() {
+        void appendsToAndSubtractsFromSetOrInheritedValues() {
             cluster.create("a", 1);
 
             assertThat(alter(1, ConfigResource.Type.TOPIC, "a", op(Kind.APPEND, "cleanup.policy", "compact")))
@@ -211,7 +211,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void refusesAllChangesOfAResourceWhenOneIsWrong() {
+        void rejectsAllChangesOfResourceWhenOneIsInvalid() {
             cluster.create("a", 1);
             cluster.create("b", 1);
             AlterConfigsResource wrong = resource(
@@ -231,7 +231,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void refusesWhatIsMalformedUnknownOrForbidden() {
+        void rejectsMalformedUnknownAndUnauthorizedChanges() {
             cluster.create("a", 1);
 
             assertThat(alter(1, ConfigResource.Type.TOPIC, "a", op(Kind.SET, "no.such", "1")))
@@ -285,7 +285,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void refusesAResourceThatIsThereTwiceAndAKeyThatIsThereTwice() {
+        void rejectsDuplicateResourcesAndKeys() {
             cluster.create("a", 1);
             AlterConfigsResource once = resource(ConfigResource.Type.TOPIC, "a", op(Kind.SET, "retention.ms", "5"));
 
@@ -313,7 +313,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void setsTheDefaultsOfAllBrokersAndOfOneAndTopicsInheritThem() {
+        void topicsInheritClusterAndBrokerDefaults() {
             cluster.create("a", 1);
 
             assertThat(alter(1, ConfigResource.Type.BROKER, "", op(Kind.SET, "log.cleaner.min.compaction.lag.ms", "3")))
@@ -335,7 +335,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void setsTheLevelsOfLoggers() {
+        void setsLogLevels() {
             String logger = "io.braid.broker.admin.ConfigHandlersTest";
             LoggerFactory.getLogger(logger);
             ConfigResource.Type type = ConfigResource.Type.BROKER_LOGGER;
@@ -362,7 +362,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void keepsSubscriptionsToTheMetricsOfClients() {
+        void storesClientMetricsSubscriptions() {
             ConfigResource.Type type = ConfigResource.Type.CLIENT_METRICS;
 
             assertThat(alter(1, type, "m", op(Kind.SET, "interval.ms", "1000"), op(Kind.SET, "match", "client_id=b.*")))
@@ -380,7 +380,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void takesKeysOfBrokersThatNobodyHereKnows() {
+        void acceptsUnknownBrokerKeys() {
             assertThat(alter(1, ConfigResource.Type.BROKER, "", op(Kind.SET, "plugin.password", "p")))
                     .isEqualTo(Errors.NONE);
             assertThat(entry(describe(4, ConfigResource.Type.BROKER, "1", true), "plugin.password"))
@@ -394,7 +394,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void setsTheConfigsOfAGroup() {
+        void setsGroupConfigs() {
             assertThat(alter(1, ConfigResource.Type.GROUP, "g", op(Kind.SET, "consumer.session.timeout.ms", "50000")))
                     .isEqualTo(Errors.NONE);
             assertThat(value(ConfigResource.Type.GROUP, "g", "consumer.session.timeout.ms"))
@@ -467,7 +467,7 @@ class ConfigHandlersTest {
     class Legacy {
 
         @Test
-        void replacesEverythingThatIsSet() {
+        void replacesAllOverrides() {
             for (short version : ApiKeys.ALTER_CONFIGS.allVersions()) {
                 cluster.create("a" + version, 1, Map.of("retention.ms", "1", "segment.ms", "2"));
 
@@ -478,7 +478,7 @@ class ConfigHandlersTest {
         }
 
         @Test
-        void refusesNullsAndBadValuesAndChangesNothingWhenValidating() {
+        void rejectsNullsAndBadValuesAndChangesNothingWhenValidating() {
             cluster.create("a", 1, Map.of("segment.ms", "2"));
 
             assertThat(alter(2, false, "a", "retention.ms", null)).isEqualTo(Errors.INVALID_REQUEST);
@@ -539,11 +539,11 @@ class ConfigHandlersTest {
                         .as("%s %s", type, resource.resourceName())
                         .isZero();
             });
-            assertThat(list(0)).as("subscriptions to metrics").containsExactly("CLIENT_METRICS m");
+            assertThat(list(0)).as("client metrics subscriptions").containsExactly("CLIENT_METRICS m");
         }
 
         @Test
-        void refusesUnknownTypesAndCallers() {
+        void rejectsUnknownTypesAndUnauthorizedCallers() {
             assertThat(send(1, ConfigResource.Type.UNKNOWN).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
             cluster.authorizer = (caller, operation, type, name) -> false;
             assertThat(send(0).errorCode()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
@@ -566,7 +566,7 @@ class ConfigHandlersTest {
         }
     }
 
-    // ---- the test's words
+    // ---- helpers
 
     private DescribeConfigsResult describe(int version, ConfigResource.Type type, String name, boolean more) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData()

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 class FailuresTest {
 
-    /** Any request, an empty one included, is answered with something that its version can say. */
+    /** Every request, even an empty one, gets a response that its version can encode. */
     @Test
-    void emptyRequestsAreAnsweredInEveryVersionOfEveryApi() {
+    void emptyRequestsGetResponseInEveryVersionOfEveryApi() {
         Fixture cluster = new Fixture();
         for (Api api : cluster.table().catalog().apis()) {
             for (short version = api.minVersion(); version <= api.maxVersion(); version++) {
@@ -22,9 +22,9 @@ class FailuresTest {
         }
     }
 
-    /** When everything is forbidden, every answer says so in every version, and nothing is submitted. */
+    /** When everything is denied, every response reports that in every version, and no command is submitted. */
     @Test
-    void forbiddenRequestsAreAnsweredInEveryVersionOfEveryApi() {
+    void deniedRequestsGetResponseInEveryVersionOfEveryApi() {
         Fixture cluster = new Fixture();
         cluster.authorizer = (caller, operation, type, name) -> false;
         for (Api api : cluster.table().catalog().apis()) {
@@ -35,9 +35,9 @@ class FailuresTest {
         assertThat(cluster.submitted).isEmpty();
     }
 
-    /** A handler that hits a fault still answers what every version can say. */
+    /** A handler that throws still sends a response that every version can encode. */
     @Test
-    void faultsAreAnsweredInEveryVersionOfEveryApi() {
+    void internalErrorsGetResponseInEveryVersionOfEveryApi() {
         Fixture working = new Fixture();
         Fixture broken = new Fixture() {
             @Override

@@ -38,8 +38,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * A cluster in memory, metadata state machine included, and the handlers of its broker 1. Requests go through the table
- * and come back encoded, as they would over a connection.
+ * An in-memory cluster with its metadata state machine and the handlers of broker 1. Requests go through the handler
+ * table, and responses are encoded and decoded as on a connection.
  */
 public class Fixture implements MetadataSource {
 
@@ -65,7 +65,7 @@ public class Fixture implements MetadataSource {
         return controller.submit(command);
     }
 
-    /** Whom every transactional id belongs to. */
+    /** The producer id that every transactional id receives. */
     public static final long TRANSACTIONAL_PRODUCER = 777;
 
     public HandlerTable table() {
@@ -108,30 +108,30 @@ public class Fixture implements MetadataSource {
         return Caller.of(context(ApiKeys.METADATA, (short) 0, null, new Replies()));
     }
 
-    /** The answer of the table, as a client of {@code version} reads it. */
-    @SuppressWarnings("TypeParameterUnusedInFormals") // the test names the class that it expects
+    /** Sends a request and returns the response as a client of {@code version} would decode it. */
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the test chooses the expected class
     public <R extends ApiMessage> R send(ApiKeys api, int version, ApiMessage request) {
         return send(api, version, request, LISTENER);
     }
 
-    /** The answer of the table to a request through a listener. */
+    /** Sends a request through a listener and returns the response. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <R extends ApiMessage> R send(ApiKeys api, int version, ApiMessage request, String listener) {
         Replies replies = new Replies();
         table().handle(context(api.id, (short) version, request, replies, listener));
-        assertThat(replies.answers).as("%s answers at once", api).hasSize(1);
+        assertThat(replies.answers).as("%s responds immediately", api).hasSize(1);
         return (R) overTheWire(api, (short) version, replies.answers.get(0));
     }
 
-    /** The answer of the table to a request of Kafka's or of Braid's own. */
+    /** Sends a request of a Kafka or Braid API and returns the response. */
     public ApiMessage send(Api api, short version, ApiMessage request) {
         Replies replies = new Replies();
         table().handle(context(api.key(), version, request, replies, LISTENER));
-        assertThat(replies.answers).as("%s answers at once", api).hasSize(1);
+        assertThat(replies.answers).as("%s responds immediately", api).hasSize(1);
         return overTheWire(api.newResponse(), api, version, replies.answers.get(0));
     }
 
-    /** Encodes, and reads what was encoded; fails when a field cannot be said in the version. */
+    /** Encodes and decodes a response. Fails if the version does not support one of its fields. */
     public static ApiMessage overTheWire(ApiKeys api, short version, ApiMessage answer) {
         return overTheWire(api.messageType.newResponse(), api, version, answer);
     }
@@ -155,7 +155,7 @@ public class Fixture implements MetadataSource {
         return new RequestContext(connection, api, version, "test", request, sink);
     }
 
-    // ---- what tests set up
+    // ---- setup
 
     public TopicImage create(String name, int partitions) {
         return create(name, partitions, Map.of());
@@ -174,7 +174,7 @@ public class Fixture implements MetadataSource {
         return image().topic(name).orElseThrow();
     }
 
-    /** Collects what a handler does with its request. */
+    /** Records how a handler completes its request. */
     public static final class Replies implements ReplySink {
         public final List<ApiMessage> answers = new ArrayList<>();
         final List<String> closed = new ArrayList<>();
@@ -186,7 +186,7 @@ public class Fixture implements MetadataSource {
 
         @Override
         public void replyNothing(RequestContext request) {
-            throw new AssertionError("no handler here leaves a request without an answer");
+            throw new AssertionError("every handler in this fixture must send a response");
         }
 
         @Override
@@ -195,7 +195,7 @@ public class Fixture implements MetadataSource {
         }
     }
 
-    /** One directory in which nothing is stored. */
+    /** One empty log directory. */
     public static final class EmptyLogDirs implements LogDirs {
         @Override
         public List<Directory> directories() {

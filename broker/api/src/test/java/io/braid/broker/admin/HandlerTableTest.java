@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class HandlerTableTest {
 
     @Test
-    void offersWhatHasAHandlerInTheVersionsGiven() {
+    void advertisesHandledApisInGivenVersions() {
         HandlerTable table = HandlerTable.builder()
                 .kafka(ApiKeys.METADATA, RequestContext::replyNothing)
                 .kafka(ApiKeys.INIT_PRODUCER_ID, 1, 6, RequestContext::replyNothing)
@@ -34,7 +34,7 @@ class HandlerTableTest {
     }
 
     @Test
-    void callsTheHandlerOfTheKeyAndClosesWhereThereIsNone() {
+    void dispatchesByKeyAndClosesConnectionWithoutHandler() {
         Fixture.Replies replies = new Fixture.Replies();
         HandlerTable table = HandlerTable.builder()
                 .kafka(
@@ -69,7 +69,7 @@ class HandlerTableTest {
     }
 
     @Test
-    void answersAFaultOfAHandlerWithAnErrorAndATimeoutWithItsOwn() {
+    void handlerFailureAndTimeoutMapToDistinctErrors() {
         assertThat(errorFor(CompletableFuture.failedFuture(new IllegalStateException("broken on purpose"))))
                 .isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
         assertThat(errorFor(CompletableFuture.failedFuture(new TimeoutException())))
@@ -79,7 +79,7 @@ class HandlerTableTest {
         assertThat(errorFor(null)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
     }
 
-    /** What a client sees of a handler whose answer comes to this; null stands for a handler that throws. */
+    /** Returns the error that a client sees if the handler returns this future; null makes the handler throw. */
     private static Errors errorFor(CompletableFuture<ListPartitionReassignmentsResponseData> answer) {
         AnsweringHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> handler =
                 new AnsweringHandler<>() {

@@ -28,7 +28,7 @@ class InitProducerIdHandlerTest {
     private final Fixture cluster = new Fixture();
 
     @Test
-    void givesANewIdInEpoch0InEveryVersion() {
+    void returnsNewIdWithEpoch0InEveryVersion() {
         Set<Long> ids = new HashSet<>();
         for (int version = 0; version <= 6; version++) {
             InitProducerIdResponseData answer = ask(version, new InitProducerIdRequestData().setTransactionalId(null));
@@ -39,7 +39,7 @@ class InitProducerIdHandlerTest {
     }
 
     @Test
-    void givesANewIdAlsoToAProducerThatHadOne() {
+    void returnsNewIdToProducerThatHadOne() {
         InitProducerIdRequestData request = new InitProducerIdRequestData()
                 .setTransactionalId(null)
                 .setProducerId(5)
@@ -51,14 +51,14 @@ class InitProducerIdHandlerTest {
     }
 
     @Test
-    void leavesTransactionalIdsToTheirCoordinator() {
+    void delegatesTransactionalIdsToCoordinator() {
         assertThat(ask(5, new InitProducerIdRequestData().setTransactionalId("tx"))
                         .producerId())
                 .isEqualTo(Fixture.TRANSACTIONAL_PRODUCER);
     }
 
     @Test
-    void refusesAnEmptyTransactionalIdAndHalfAProducer() {
+    void rejectsEmptyTransactionalIdAndIdWithoutEpoch() {
         assertThat(error(new InitProducerIdRequestData().setTransactionalId("")))
                 .isEqualTo(Errors.INVALID_REQUEST);
         assertThat(error(
@@ -70,7 +70,7 @@ class InitProducerIdHandlerTest {
     }
 
     @Test
-    void refusesCallersWithoutTheRight() {
+    void deniesUnauthorizedCallers() {
         cluster.authorizer = (caller, operation, type, name) -> operation == AclOperation.DESCRIBE;
 
         assertThat(error(new InitProducerIdRequestData().setTransactionalId(null)))
@@ -97,7 +97,7 @@ class InitProducerIdHandlerTest {
         private final ProducerIds ids = new ProducerIds(Fixture.NODE, quorum);
 
         @Test
-        void neverGiveAnIdTwice() {
+        void idsAreUnique() {
             Set<Long> seen = new HashSet<>();
             for (int i = 0; i < 5_000; i++) {
                 CompletableFuture<OptionalLong> id = ids.next();
@@ -108,7 +108,7 @@ class InitProducerIdHandlerTest {
         }
 
         @Test
-        void areFetchedAhead() {
+        void blocksArePrefetched() {
             CompletableFuture<OptionalLong> first = ids.next();
             assertThat(first).isNotDone();
             quorum.answerAll();
@@ -121,7 +121,7 @@ class InitProducerIdHandlerTest {
         }
 
         @Test
-        void serveThoseWhoWaitInTheirOrderAlsoWhenOneBlockIsNotEnough() {
+        void waitingRequestsAreServedInOrderAcrossBlocks() {
             List<CompletableFuture<OptionalLong>> waiting = new ArrayList<>();
             for (int i = 0; i < 2_500; i++) {
                 waiting.add(ids.next());
@@ -134,7 +134,7 @@ class InitProducerIdHandlerTest {
         }
 
         @Test
-        void sendThoseWhoWaitAwayWhenTheQuorumFailsAndAskAgainLater() {
+        void waitingRequestsFailWhenQuorumFailsAndLaterOnesRetry() {
             CompletableFuture<OptionalLong> first = ids.next();
             quorum.failOne();
             assertThat(first.join()).isEmpty();
@@ -144,7 +144,7 @@ class InitProducerIdHandlerTest {
         }
 
         @Test
-        void letAtMostTenThousandWait() {
+        void atMostTenThousandRequestsWait() {
             List<CompletableFuture<OptionalLong>> waiting = new ArrayList<>();
             for (int i = 0; i < 10_001; i++) {
                 waiting.add(ids.next());
@@ -154,7 +154,7 @@ class InitProducerIdHandlerTest {
         }
     }
 
-    /** Answers only when the test says so. */
+    /** A quorum that responds only when the test tells it to. */
     private final class SlowQuorum implements MetadataSource {
         private final Queue<Runnable> open = new ArrayDeque<>();
         private final Queue<CompletableFuture<CommandResult>> results = new ArrayDeque<>();

@@ -26,7 +26,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** What brokers do with all topics whose names begin alike. */
+/** Tests the handlers that operate on all topics with a prefix. */
 class PrefixHandlersTest {
     private static final short VERSION = 0;
 
@@ -56,7 +56,7 @@ class PrefixHandlersTest {
     }
 
     @Test
-    void manyTopicsAreDeletedInStepsAndOthersStay() {
+    void manyTopicsAreDeletedInBatchesAndOthersRemain() {
         int many = DeletePrefixHandler.AT_ONCE + 100;
         create(2, IntStream.range(0, many).mapToObj(i -> "a." + i).toList());
         create(1, List.of("a", "a-1", "b"));
@@ -75,7 +75,7 @@ class PrefixHandlersTest {
     }
 
     @Test
-    void topicsThatTheCallerMayNotDeleteStay() {
+    void topicsThatCallerMayNotDeleteRemain() {
         create(1, List.of("a.hidden", "a.mine", "a.seen"));
         cluster.authorizer = (caller, operation, type, name) ->
                 name.equals("a.mine") || (name.equals("a.seen") && operation == AclOperation.DESCRIBE);
@@ -83,7 +83,7 @@ class PrefixHandlersTest {
         DeletePrefixResponse answer = delete("a.", "", 1000);
 
         assertThat(answer.deleted()).isEqualTo(1);
-        assertThat(answer.refused()).isEqualTo(1); // nothing is told of the hidden one
+        assertThat(answer.refused()).isEqualTo(1); // the hidden topic is not counted
         assertThat(names.of(cluster.image())).containsExactly("a.hidden", "a.seen");
         assertThat(delete("", "", 1000).error()).isEqualTo(Errors.INVALID_REQUEST);
     }
@@ -113,7 +113,7 @@ class PrefixHandlersTest {
     }
 
     @Test
-    void topicsAreSummedUpByLevel() {
+    void topicsAreSummedByLevel() {
         create(2, List.of("a.x.1", "a.x.2", "a.y", "b"));
         create(1, List.of("a.x", "a"));
 
@@ -132,7 +132,7 @@ class PrefixHandlersTest {
     }
 
     @Test
-    void theCursorOfSumsNamesOnlyVisibleTopics() {
+    void cursorOfSumsNamesOnlyVisibleTopics() {
         create(TopicSumsHandler.MAX_PARTITIONS, List.of("a"));
         create(1, List.of("b.hidden", "c"));
         cluster.authorizer = (caller, operation, type, name) -> !name.endsWith(".hidden");
@@ -143,7 +143,7 @@ class PrefixHandlersTest {
     }
 
     @Test
-    void aCursorBeyondTheLastPartitionDoesNotOverflow() {
+    void cursorBeyondLastPartitionDoesNotOverflow() {
         create(1, List.of("a"));
         TopicPlace beyond = new TopicPlace("a", Integer.MAX_VALUE);
 
@@ -153,7 +153,7 @@ class PrefixHandlersTest {
     }
 
     @Test
-    void stretchesOfALargeTopicMakeTheWhole() {
+    void pagesOfLargeTopicAddUpToTotal() {
         create(2 * TopicSumsHandler.MAX_PARTITIONS + 7, List.of("large"));
         create(1, List.of("small"));
         TopicImage large = cluster.topic("large");
@@ -162,7 +162,7 @@ class PrefixHandlersTest {
         TopicPlace next = TopicPlace.START;
         do {
             TopicSumsResponse page = sums(new TopicSumsRequest("", "", true, next, TopicPlace.START));
-            // Another broker is asked for the same stretch.
+            // Request the same range, as from another broker.
             assertThat(sums(new TopicSumsRequest("", "", true, next, page.next()))
                             .sums())
                     .isEqualTo(page.sums());

@@ -32,13 +32,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Rules for prefixes by Kafka's requests. */
+/** Tests prefix rules through Kafka's config APIs. */
 class PrefixRulesHandlerTest {
 
     private final Fixture cluster = new Fixture();
 
     @Test
-    void aTopicHasWhatTheLongestPrefixSaysAndTellsWhereItComesFrom() {
+    void topicInheritsFromLongestPrefixAndReportsSource() {
         cluster.create("devices.eu.1", 1, Map.of("max.message.bytes", "1000"));
         set("devices.*", "retention.ms", "1", "segment.ms", "2", "max.message.bytes", "3");
         set("devices.eu.*", "retention.ms", "4");
@@ -56,7 +56,7 @@ class PrefixRulesHandlerTest {
     }
 
     @Test
-    void aRuleIsDescribedAsATopicIs() {
+    void ruleIsDescribedLikeTopic() {
         set("devices.*", "retention.ms", "1", "num.partitions", "7");
         set("devices.eu.*", "segment.ms", "2");
 
@@ -80,10 +80,10 @@ class PrefixRulesHandlerTest {
     }
 
     @Test
-    void whatNoTopicCouldHaveIsRefused() {
+    void invalidRulesAreRejected() {
         assertThat(refusal("*", "retention.ms", "1")).contains("needs a prefix");
-        assertThat(refusal("a b*", "retention.ms", "1")).contains("No topic's name begins with a b");
-        assertThat(refusal("a*b*", "retention.ms", "1")).contains("No topic's name begins with a*b");
+        assertThat(refusal("a b*", "retention.ms", "1")).contains("Invalid topic prefix a b");
+        assertThat(refusal("a*b*", "retention.ms", "1")).contains("Invalid topic prefix a*b");
         assertThat(refusal("a*", "retention.ms", "soon")).contains("must be a whole number");
         assertThat(refusal("a*", "num.partition", "1")).contains("did you mean num.partitions?");
         assertThat(refusal("a*", "min.compaction.lag.ms", "9223372036854775807"))
@@ -93,7 +93,7 @@ class PrefixRulesHandlerTest {
     }
 
     @Test
-    void topicsAreMadeAsTheirRulesSay() {
+    void topicsAreCreatedWithSettingsOfTheirRules() {
         set("logs.*", "num.partitions", "6", "cleanup.policy", "compact");
 
         CreatableTopicResult made = create("logs.a");
@@ -102,14 +102,14 @@ class PrefixRulesHandlerTest {
                 .filteredOn(config -> config.name().equals("cleanup.policy"))
                 .extracting(CreatableTopicConfigs::value)
                 .containsExactly("compact");
-        assertThat(poolOf("logs.a")).as("with the compacted ones").isEqualTo(1);
+        assertThat(poolOf("logs.a")).as("the pool of compacted topics").isEqualTo(1);
         assertThat(cluster.topic("logs.a").configs()).isEmpty();
         create("other");
         assertThat(poolOf("other")).isZero();
     }
 
     @Test
-    void aFirstLookCreatesTopicsWhereTheRuleSaysSo() {
+    void ruleEnablesAutoCreation() {
         cluster.config = Map.of("auto.create.topics.enable", "false");
         set("open.*", "auto.create.topics.enable", "true", "num.partitions", "3");
         set("open.not.*", "auto.create.topics.enable", "false");
@@ -120,7 +120,7 @@ class PrefixRulesHandlerTest {
         assertThat(look("other")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    // ---- the test's words
+    // ---- helpers
 
     private int poolOf(String topic) {
         return cluster.topic(topic).placements().last().poolId();

@@ -22,7 +22,7 @@ class DescribeTopicPartitionsHandlerTest {
     private final Fixture cluster = new Fixture();
 
     @Test
-    void describesTheTopicsAskedForInTheOrderOfTheirNames() {
+    void describesRequestedTopicsInNameOrder() {
         cluster.create("b", 2);
         cluster.create("a", 3);
         cluster.create("c", 1);
@@ -45,7 +45,7 @@ class DescribeTopicPartitionsHandlerTest {
     }
 
     @Test
-    void goesThroughAllTopicsPageByPage() {
+    void paginatesAllTopics() {
         for (int i = 0; i < 20; i++) {
             cluster.create("t" + i, 1 + i * 3 % 11);
         }
@@ -75,7 +75,7 @@ class DescribeTopicPartitionsHandlerTest {
     }
 
     @Test
-    void goesOnWhereTheTopicOfTheCursorWasDeletedWhenAllAreAskedFor() {
+    void listingOfAllTopicsContinuesAfterCursorTopicIsDeleted() {
         cluster.create("a", 1);
         cluster.create("c", 1);
 
@@ -87,7 +87,7 @@ class DescribeTopicPartitionsHandlerTest {
     }
 
     @Test
-    void holdsNoMorePartitionsThanTheBrokerAllows() {
+    void pageSizeIsCappedByBrokerLimit() {
         cluster.config = Map.of("max.request.partition.size.limit", "5");
         cluster.create("a", 9);
 
@@ -98,7 +98,7 @@ class DescribeTopicPartitionsHandlerTest {
     }
 
     @Test
-    void refusesACursorThatIsNotInTheRequest() {
+    void rejectsCursorThatIsNotInRequest() {
         cluster.create("a", 1);
 
         assertThat(ask(10, new Cursor().setTopicName("b"), "a")
@@ -114,7 +114,7 @@ class DescribeTopicPartitionsHandlerTest {
     }
 
     @Test
-    void hidesWhatTheCallerMayNotDescribe() {
+    void hidesTopicsThatCallerMayNotDescribe() {
         cluster.create("secret", 1);
         cluster.create("open", 1);
         cluster.authorizer = (caller, operation, type, name) -> !name.equals("secret");

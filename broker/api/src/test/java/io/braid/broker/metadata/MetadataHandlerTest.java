@@ -28,7 +28,7 @@ class MetadataHandlerTest {
     private final Fixture cluster = new Fixture();
 
     @Test
-    void namesBrokersClusterAndControllerInEveryVersion() {
+    void returnsBrokersClusterAndControllerInEveryVersion() {
         for (short version : ApiKeys.METADATA.allVersions()) {
             MetadataResponseData answer = ask(version, named());
 
@@ -41,7 +41,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void givesEachPartitionWhatItsShardHas() {
+    void partitionsHaveMetadataOfTheirShard() {
         TopicImage topic = cluster.create("orders", 40);
 
         for (short version : ApiKeys.METADATA.allVersions()) {
@@ -67,7 +67,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void listsAllTopicsForNullAndInVersion0ForNone() {
+    void listsAllTopicsForNullAndForEmptyListInVersion0() {
         cluster.create("a", 1);
         cluster.create("b", 3);
 
@@ -81,7 +81,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void answersByIdFromVersion12() {
+    void findsTopicsByIdFromVersion12() {
         TopicImage topic = cluster.create("orders", 2);
         Uuid unknown = Uuid.randomUuid();
 
@@ -97,7 +97,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void refusesIdsAndNullNamesInVersionsWithoutIds() {
+    void rejectsIdsAndNullNamesInVersionsWithoutIds() {
         TopicImage topic = cluster.create("orders", 2);
 
         for (int version : new int[] {10, 11}) {
@@ -112,7 +112,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void createsWhatIsMissingAndAnswersWithIt() {
+    void autoCreatesAndReturnsMissingTopic() {
         MetadataResponseTopic created = ask(13, named("fresh")).topics().find("fresh");
 
         assertThat(created.errorCode()).isZero();
@@ -131,7 +131,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void createsNothingWhenTheClientDoesNotWantIt() {
+    void createsNothingWhenClientDisablesAutoCreation() {
         MetadataRequestData request = named("fresh").setAllowAutoTopicCreation(false);
 
         for (int version = 4; version <= 13; version++) {
@@ -142,7 +142,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void createsNothingWhenTheBrokerDoesNotAllowIt() {
+    void createsNothingWhenBrokerDisablesAutoCreation() {
         cluster.config = Map.of("auto.create.topics.enable", "false");
 
         assertThat(ask(13, named("fresh")).topics().find("fresh").errorCode())
@@ -177,7 +177,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void namesNoLeaderBeforeItAcceptsWrites() {
+    void advertisesNoLeaderBeforeItAcceptsWrites() {
         TopicImage topic = cluster.create("orders", 2);
         int ready = topic.shardOf(1);
         int[] asked = new int[1];
@@ -200,7 +200,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void doesNotAskForTheReadinessOfShardsThatOthersLead() {
+    void doesNotCheckReadinessOfShardsLedByOtherBrokers() {
         cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
         cluster.create("orders", 60);
         cluster.readiness = (shard, epoch) -> {
@@ -215,7 +215,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void answersListenerNotFoundFromVersion6() {
+    void returnsListenerNotFoundFromVersion6() {
         cluster.create("orders", 1);
 
         for (short version : ApiKeys.METADATA.allVersions()) {
@@ -227,7 +227,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void showsFencedReplicasAsOfflineAndInVersion0LeavesThemOut() {
+    void showsFencedReplicasAsOfflineAndOmitsThemInVersion0() {
         long epoch = cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
         cluster.create("orders", 30);
         cluster.controller.apply(new Command.FenceBroker(2, epoch));
@@ -247,7 +247,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void fillsAuthorizedOperationsWhenAsked() {
+    void includesAuthorizedOperationsOnRequest() {
         cluster.create("orders", 1);
         MetadataRequestData request =
                 named("orders").setIncludeTopicAuthorizedOperations(true).setIncludeClusterAuthorizedOperations(true);
@@ -264,7 +264,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void hidesWhatTheCallerMayNotDescribe() {
+    void hidesTopicsThatCallerMayNotDescribe() {
         cluster.create("secret", 1);
         cluster.create("open", 1);
         cluster.authorizer = (caller, operation, type, name) -> !name.equals("secret");
@@ -277,7 +277,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void doesNotCreateWhatTheCallerMayNotCreate() {
+    void doesNotAutoCreateWithoutPermission() {
         cluster.authorizer = (caller, operation, type, name) ->
                 operation != AclOperation.CREATE || (type == ResourceType.TOPIC && name.equals("mine"));
 
@@ -301,7 +301,7 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void answersLargeRequestsInTheBackground() {
+    void servesLargeRequestsInBackground() {
         cluster.create("large", 30_000);
         cluster.create("small", 3);
         List<Runnable> background = new ArrayList<>();
@@ -320,7 +320,7 @@ class MetadataHandlerTest {
         assertThat(replies.answers).hasSize(3);
     }
 
-    // ---- the test's words
+    // ---- helpers
 
     private MetadataResponseData ask(int version, MetadataRequestData request) {
         return cluster.send(ApiKeys.METADATA, version, request);

@@ -48,7 +48,7 @@ class WatchHandlerTest {
 
                 @Override
                 public CompletableFuture<CommandResult> submit(Command command) {
-                    throw new AssertionError("a watch changes nothing");
+                    throw new AssertionError("a watch must not submit commands");
                 }
             },
             (Authorizer) (caller, operation, type, name) -> !name.equals("secret"),
@@ -100,7 +100,7 @@ class WatchHandlerTest {
         return read;
     }
 
-    /** Creates a topic, and tells of the image as a session does. */
+    /** Creates a topic and publishes the image, as a broker's session does. */
     private void create(String name, int partitions) {
         ClusterImage before = fixture.image();
         fixture.create(name, partitions);
@@ -112,7 +112,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void whoKnowsNothingIsToldAllOfItsTopicsAtOnce() throws Exception {
+    void clientWithoutVersionReceivesAllItsTopicsImmediately() throws Exception {
         create("big", 1_000_000);
         create("other", 3);
 
@@ -139,7 +139,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void aWatchWaitsUntilSomethingOfItsTopicsChanges() throws Exception {
+    void watchWaitsUntilItsTopicsChange() throws Exception {
         create("mine", 3);
         long version = fixture.image().version();
         CompletableFuture<MetadataWatchResponse> mine = watch(version, LONG_MS, List.of("mine", "next"), List.of());
@@ -160,7 +160,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void whatChangedMeanwhileIsToldAtOnce() throws Exception {
+    void earlierChangesAreReturnedImmediately() throws Exception {
         create("mine", 3);
         long version = fixture.image().version();
         create("next", 5);
@@ -174,7 +174,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void onlyShardsOfTheTopicsAreTold() throws Exception {
+    void onlyShardsOfWatchedTopicsAreReturned() throws Exception {
         create("one", 1);
         create("all", 1_000);
         ClusterImage image = fixture.image();
@@ -189,7 +189,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void aBrokerThatGoesIsToldWithTheShardsItLed() throws Exception {
+    void removedBrokerIsReportedWithShardsItLed() throws Exception {
         create("one", 1);
         ClusterImage before = fixture.image();
         CompletableFuture<MetadataWatchResponse> waiting = watch(before.version(), LONG_MS, List.of("one"), List.of());
@@ -210,7 +210,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void aSecondWatchEndsTheWaitOfTheFirst() throws Exception {
+    void secondWatchCompletesFirst() throws Exception {
         create("mine", 3);
         create("more", 3);
         long version = fixture.image().version();
@@ -226,7 +226,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void aWaitEnds() throws Exception {
+    void watchTimesOut() throws Exception {
         create("mine", 3);
         long version = fixture.image().version();
 
@@ -241,7 +241,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void refusesWhatIsOutOfBounds() throws Exception {
+    void rejectsOutOfRangeRequests() throws Exception {
         assertThat(get(watch(-2, 0, List.of(), List.of())).error()).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(get(watch(0, -1, List.of(), List.of())).error()).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(get(watch(0, 0, List.of("x".repeat(250)), List.of())).error())
@@ -251,7 +251,7 @@ class WatchHandlerTest {
     }
 
     @Test
-    void whoKnowsAVersionTooOldIsToldEverything() throws Exception {
+    void clientWithTooOldVersionReceivesFullState() throws Exception {
         create("mine", 3);
         long version = fixture.image().version();
         for (int i = 0; i <= WatchHistory.MAX_CHANGES; i++) {

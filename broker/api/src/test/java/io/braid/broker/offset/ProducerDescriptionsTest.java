@@ -36,7 +36,7 @@ class ProducerDescriptionsTest {
     }
 
     @Test
-    void producersAreDescribedWithTheBeginOfTheirOpenTransaction() {
+    void producersAreDescribedWithStartOfOpenTransaction() {
         known.put(
                 ask(""),
                 max -> List.of(new Producer(6, (short) 0, 3, 900, -1), new Producer(5, (short) 2, 17, 1000, 40)));
@@ -84,7 +84,7 @@ class ProducerDescriptionsTest {
     }
 
     @Test
-    void fullAnswerRefusesThePartitionsThatAreLeft() {
+    void fullResponseRejectsRemainingPartitions() {
         Producer producer = new Producer(5, (short) 2, 17, 1000, 40);
         int full = ProducerDescriptions.MAX_OF_ANSWER / ProducerDescriptions.MAX_OF_PARTITION;
         for (int i = 0; i <= full; i++) {

@@ -31,7 +31,7 @@ class BatchCheckTest {
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void acceptsASoundBatchOfEveryCodecUntouched(CompressionType codec) {
+    void acceptsValidBatchOfEveryCodecUnchanged(CompressionType codec) {
         ByteBuffer batch = batch(codec, 10);
         byte[] before = bytes(batch);
 
@@ -42,7 +42,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesWhatIsNotOneWholeBatch() {
+    void rejectsAnythingButOneCompleteBatch() {
         ByteBuffer one = batch(CompressionType.NONE, 3);
         ByteBuffer two = ByteBuffer.allocate(one.remaining() * 2);
         two.put(one.duplicate()).put(one.duplicate()).flip();
@@ -55,7 +55,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesLiesInTheHeader() {
+    void rejectsInvalidHeaders() {
         assertThat(error(changed(b -> b.put(16, (byte) 1)))).isEqualTo(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
         assertThat(error(changed(b -> b.put(16, (byte) 9)))).isEqualTo(Errors.CORRUPT_MESSAGE);
         assertThat(error(changed(b -> b.putInt(8, -5)))).isEqualTo(Errors.CORRUPT_MESSAGE);
@@ -71,25 +71,25 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesAWrongCrc() {
+    void rejectsWrongCrc() {
         assertThat(error(changed(b -> b.put(70, (byte) (b.get(70) ^ 1))))).isEqualTo(Errors.CORRUPT_MESSAGE);
     }
 
     @Test
-    void refusesRecordsWhoseLengthsLie() {
+    void rejectsRecordsWithWrongLengths() {
         assertThat(error(resealed(b -> b.put(61, (byte) 0x7e)))).isEqualTo(Errors.INVALID_RECORD);
         assertThat(error(resealed(b -> b.put(65, (byte) 0x7e))))
                 .as("a key that is longer than its record")
                 .isEqualTo(Errors.INVALID_RECORD);
         assertThat(error(resealed(b -> b.put(b.limit() - 1, (byte) 2))))
-                .as("a header that is not there")
+                .as("a missing header")
                 .isEqualTo(Errors.INVALID_RECORD);
         assertThat(error(resealed(b -> b.put(61, (byte) 1)))).isEqualTo(Errors.INVALID_RECORD);
     }
 
     @ParameterizedTest
     @EnumSource(value = CompressionType.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void refusesGarbageInPlaceOfCompressedData(CompressionType codec) {
+    void rejectsCorruptCompressedData(CompressionType codec) {
         Random random = new Random(7);
         for (int round = 0; round < 50; round++) {
             ByteBuffer batch = batch(codec, 10);
@@ -103,7 +103,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesABatchThatUnpacksToMoreThanAnyConsumerShouldHold() {
+    void rejectsBatchAboveDecompressedSizeLimit() {
         byte[] zeros = new byte[8 << 20];
         List<SimpleRecord> records = new ArrayList<>();
         for (int i = 0; i < 65; i++) {
@@ -116,7 +116,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesWhatIsLargerThanTheTopicAllows() {
+    void rejectsBatchAboveMaxMessageBytes() {
         BatchRules small = new BatchRules(100, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
 
         assertThat(BatchCheck.check(batch(CompressionType.NONE, 10), small, NOW_MS)
@@ -125,7 +125,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesTimestampsOutsideOfTheTopicsLimits() {
+    void rejectsTimestampsOutsideTopicLimits() {
         BatchRules rules = new BatchRules(1 << 20, false, 60_000, 60_000, false, null);
 
         assertThat(BatchCheck.check(at(NOW_MS + 60_001), rules, NOW_MS).error()).isEqualTo(Errors.INVALID_TIMESTAMP);
@@ -134,7 +134,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesRecordsWithoutAKeyOnACompactedTopic() {
+    void rejectsRecordsWithoutKeyOnCompactedTopic() {
         BatchRules compacted = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
         ByteBuffer keyless = MemoryRecords.withRecords(
                         Compression.NONE, new SimpleRecord(NOW_MS, null, "v".getBytes(StandardCharsets.UTF_8)))
@@ -163,7 +163,7 @@ class BatchCheckTest {
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void headerSaysTheLargestTimestampWhateverTheProducerWrote(CompressionType codec) {
+    void maxTimestampInHeaderIsCorrected(CompressionType codec) {
         for (long sent : new long[] {-1, 0, NOW_MS - 1, NOW_MS + 30_000, Long.MAX_VALUE}) {
             ByteBuffer batch = batch(codec, 10);
             byte[] right = bytes(batch);
@@ -189,12 +189,12 @@ class BatchCheckTest {
 
         CheckedBatch checked = BatchCheck.check(batch, narrow, NOW_MS);
 
-        assertThat(checked.error()).as("they are not too old").isEqualTo(Errors.NONE);
+        assertThat(checked.error()).as("missing timestamps are not too old").isEqualTo(Errors.NONE);
         assertThat(BatchHeader.maxTimestamp(checked.batch(), 0)).isEqualTo(-1);
     }
 
     @Test
-    void onlyTheCleanerSetsAHorizonForTombstones() {
+    void deleteHorizonFlagFromProducerIsCleared() {
         ByteBuffer batch = resealed(b -> b.putShort(21, (short) 0x40));
 
         CheckedBatch checked = BatchCheck.check(batch, RULES, NOW_MS);
@@ -206,7 +206,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void refusesRecordsThatSayTheyAreAtOtherOffsets() {
+    void rejectsRecordsWithWrongOffsetDeltas() {
         ByteBuffer batch = batch(CompressionType.NONE, 3);
         int second = BatchHeader.SIZE + 1 + batch.get(BatchHeader.SIZE) / 2;
         assertThat(batch.get(second + 3)).as("offset delta 1").isEqualTo((byte) 2);
@@ -217,7 +217,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void namesTheRecordsForWhichABatchIsRefused() {
+    void listsInvalidRecords() {
         BatchRules rules = new BatchRules(1 << 20, false, 60_000, 60_000, true, null);
         byte[] x = {1};
         ByteBuffer keyless = MemoryRecords.withRecords(
@@ -246,7 +246,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void namesNoMoreRecordsThanAnAnswerShouldHold() {
+    void limitsNumberOfListedRecords() {
         BatchRules compacted = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
         SimpleRecord[] keyless = new SimpleRecord[5_000];
         Arrays.fill(keyless, new SimpleRecord(NOW_MS, null, new byte[1]));
@@ -258,7 +258,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void stampsTheBrokersTimeAndKeepsTheCrcRight() {
+    void setsLogAppendTimeAndUpdatesCrc() {
         BatchRules stamped = new BatchRules(1 << 20, true, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
 
         CheckedBatch checked = BatchCheck.check(batch(CompressionType.NONE, 3), stamped, NOW_MS + 5);
@@ -273,7 +273,7 @@ class BatchCheckTest {
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void reencodesIntoTheTopicsCodecWithTheProducersIdentity(CompressionType codec) {
+    void recompressionPreservesProducerIdentity(CompressionType codec) {
         ByteBuffer sent = MemoryRecords.withIdempotentRecords(
                         Compression.gzip().build(),
                         77L,
@@ -301,7 +301,7 @@ class BatchCheckTest {
     }
 
     @Test
-    void aSmallBatchMayGetLargeInTheTopicsCodecButNotTooLarge() {
+    void recompressedBatchMayGrowUpToLimit() {
         byte[] value = new byte[20 << 20];
         value[5_000_000] = 1;
         ByteBuffer sent = MemoryRecords.withRecords(
@@ -325,7 +325,7 @@ class BatchCheckTest {
         return new BatchRules(maxBytes, false, Long.MAX_VALUE, Long.MAX_VALUE, true, CompressionType.NONE);
     }
 
-    /** No bytes that a client may send make the check throw, and what it lets in is what its header says, and can be read. */
+    /** No input makes validation throw, and every accepted batch is readable and matches its header. */
     @Test
     void survivesRandomlyMutatedBatches() {
         Random random = new Random(42);

@@ -13,7 +13,7 @@ class CheckingQueueTest {
     private final CheckingQueue queue = new CheckingQueue(Runnable::run, pool::add);
 
     @Test
-    void requestsGoOnInTheOrderOfTheirArrival() {
+    void requestsProceedInArrivalOrder() {
         submit("first");
         submit("second");
 
@@ -26,7 +26,7 @@ class CheckingQueueTest {
     }
 
     @Test
-    void failedCheckDoesNotHoldUpTheNext() {
+    void failedCheckDoesNotBlockNextRequest() {
         queue.check(
                 () -> {
                     throw new IllegalStateException("broken");

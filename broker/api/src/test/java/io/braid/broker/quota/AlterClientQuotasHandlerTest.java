@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class AlterClientQuotasHandlerTest {
 
-    /** A cluster in which brokers of former releases may run. */
+    /** A cluster that may contain brokers of older releases. */
     private static final class OldCluster implements MetadataSource {
         @Override
         public ClusterImage image() {
@@ -29,12 +29,12 @@ class AlterClientQuotasHandlerTest {
 
         @Override
         public CompletableFuture<CommandResult> submit(Command command) {
-            throw new AssertionError("not to be changed: " + command);
+            throw new AssertionError("unexpected command: " + command);
         }
     }
 
     @Test
-    void storedBytesAreLimitedOnceAllBrokersCanAddThemUp() {
+    void storedBytesQuotaRequiresUpgradedCluster() {
         var handler = new AlterClientQuotasHandler(new OldCluster(), Authorizer.ALLOW_ALL);
         var request = new AlterClientQuotasRequestData()
                 .setEntries(List.of(new EntryData()
@@ -48,7 +48,7 @@ class AlterClientQuotasHandlerTest {
                         .entries()
                         .get(0)
                         .errorMessage())
-                .isEqualTo("Quota stored_bytes needs metadata.version 8: once every node runs this release, raise it by"
+                .isEqualTo("Quota stored_bytes needs metadata.version 8; upgrade every node to this release, then run"
                         + " braid features upgrade");
     }
 }

@@ -19,7 +19,7 @@ class ClientQuotasTest {
     private static final Optional<String> APP = Optional.of("app");
 
     @Test
-    void theMostSpecificQuotaHolds() {
+    void mostSpecificQuotaApplies() {
         List<QuotaEntity> fromWideToNarrow = List.of(
                 QuotaEntity.of(ClientQuotaEntity.CLIENT_ID, ANY),
                 QuotaEntity.of(ClientQuotaEntity.CLIENT_ID, APP),
@@ -43,7 +43,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void eachOneHasADefaultForItself() {
+    void defaultQuotaIsTrackedPerEntity() {
         ClientQuotas quotas = ClientQuotas.of(ClusterImage.EMPTY.apply(
                 1,
                 List.of(
@@ -57,7 +57,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void namesWithAnyCharactersComeBack() {
+    void namesWithAnyCharactersRoundTrip() {
         for (String name : List.of("CN=ops, O=Shop", "<default>", "ä/b=c,d", " ", "%2C+")) {
             QuotaEntity entity = QuotaEntity.client(Optional.of(name), ANY);
             assertThat(QuotaEntity.parse(entity.text())).isEqualTo(entity);

@@ -66,7 +66,7 @@ class ClientThrottleTest {
     }
 
     @Test
-    void theThrottleTimeAndTheMuteCoverTheWholeDebt() {
+    void throttleTimeAndMuteCoverEntireDebt() {
         quota("producer_byte_rate", 1_000);
         Client client = new Client("alice");
         client.produce(101_000);
@@ -114,7 +114,7 @@ class ClientThrottleTest {
     }
 
     @Test
-    void requestsThatAreDroppedAreRefunded() {
+    void droppedRequestsAreRefunded() {
         quota("producer_byte_rate", 1_000);
         new Client("alice").produce(101_000);
         Client disconnected = new Client("alice");

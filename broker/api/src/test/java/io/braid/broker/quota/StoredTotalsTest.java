@@ -13,7 +13,7 @@ class StoredTotalsTest {
     private final StoredTotals totals = new StoredTotals();
 
     @Test
-    void theyAreKnownOnceAllHaveTold() {
+    void totalsAreKnownOnceAllBrokersHaveReported() {
         totals.report(1, Map.of("a.", 10L), 0);
         assertThat(totals.of(Set.of(1, 2), 0)).isEmpty();
         totals.report(2, Map.of("a.", 5L, "b.", 7L), 0);
@@ -21,7 +21,7 @@ class StoredTotalsTest {
     }
 
     @Test
-    void whoIsGoneDoesNotCountAndWhoIsSilentLeavesThemUnknown() {
+    void removedBrokerIsIgnoredAndStaleReportMakesTotalsUnknown() {
         totals.report(1, Map.of("a.", 10L), 0);
         totals.report(2, Map.of("a.", 5L, "b.", 7L), 0);
         assertThat(totals.of(Set.of(1), 0)).contains(Map.of("a.", 10L));
@@ -31,7 +31,7 @@ class StoredTotalsTest {
     }
 
     @Test
-    void theyAreAlwaysTheSumOfTheLastReports() {
+    void totalsEqualSumOfLatestReports() {
         Random random = new Random(7);
         Map<Integer, Map<String, Long>> last = new HashMap<>();
         for (int step = 0; step < 2_000; step++) {

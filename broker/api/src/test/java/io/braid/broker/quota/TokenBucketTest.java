@@ -8,7 +8,7 @@ class TokenBucketTest {
     private static final long MS = 1_000_000;
 
     @Test
-    void aSecondIsSavedUpAndMoreHasToBeWaitedFor() {
+    void burstIsOneSecondAndExcessIsThrottled() {
         TokenBucket bucket = new TokenBucket(100, 1, 0);
 
         assertThat(bucket.take(100, 100, 0)).isZero();
@@ -22,7 +22,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void overALongTimeNobodyGetsMoreThanTheRate() {
+    void longTermUsageNeverExceedsRate() {
         TokenBucket bucket = new TokenBucket(1_000, 1, 0);
         long nowMs = 0;
         long taken = 0;
@@ -34,7 +34,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void aRaisedRateAppliesToExistingDebt() {
+    void raisedRateAppliesToExistingDebt() {
         TokenBucket bucket = new TokenBucket(100, 1, 0);
         assertThat(bucket.take(10_100, 100, 0)).isEqualTo(100_000);
         assertThat(bucket.take(0, 10_000, 0)).isEqualTo(1_000);

@@ -26,7 +26,7 @@ class TokenBucketsTest {
     }
 
     @Test
-    void aFloodOfClientIdsNeitherGrowsTheTableNorForgivesDebt() {
+    void floodOfClientIdsNeitherGrowsTableNorForgivesDebt() {
         take("mallory", "debtor", 10_100, 0);
         for (int id = 0; id < 1_000; id++) {
             take("mallory", "id-" + id, 1_000, id);

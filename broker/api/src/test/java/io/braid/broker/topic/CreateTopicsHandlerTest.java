@@ -41,7 +41,7 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void createsAndAnswersWithCountsConfigsAndId() {
+    void createsTopicAndReturnsCountsConfigsAndId() {
         for (short version : ApiKeys.CREATE_TOPICS.allVersions()) {
             String name = "orders-" + version;
             CreatableTopicResult created = create(
@@ -71,7 +71,7 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void givesTheDefaultsForMinusOne() {
+    void usesDefaultsForMinusOne() {
         cluster.config = Map.of("num.partitions", "7");
 
         CreatableTopicResult created = create(7, topic("a", -1, t -> {})).find("a");
@@ -112,7 +112,7 @@ class CreateTopicsHandlerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("unsoundTopics")
-    void refusesAnUnsoundTopicAndCreatesTheOther(
+    void rejectsInvalidTopicAndCreatesTheOther(
             String why, Errors error, String inMessage, Consumer<CreatableTopic> fault) {
         cluster.create("existing", 1);
         cluster.create("dotted.name", 1);
@@ -128,7 +128,7 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void refusesANameThatIsThereTwice() {
+    void rejectsDuplicateName() {
         CreateTopicsResponseData answer =
                 send(7, topic("a", 1, t -> {}), topic("a", 2, t -> {}), topic("b", 1, t -> {}));
 
@@ -152,8 +152,8 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void acceptsAnAssignmentThatSaysWhatThePartitionsGetAnyway() {
-        for (String name : List.of("first", "second")) { // before there is a pool, and with it
+    void acceptsAssignmentThatMatchesShardReplicas() {
+        for (String name : List.of("first", "second")) { // before and after the pool exists
             CreatableTopicResult created = create(7, topic(name, -1, t -> {
                         assign(t, 1, 1);
                         assign(t, 0, 1);
@@ -166,7 +166,7 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void refusesAnAssignmentThatTheShardsDoNotHave() {
+    void rejectsAssignmentThatDiffersFromShardReplicas() {
         cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
         cluster.create("other", 1);
 
@@ -183,7 +183,7 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void refusesWhatTheCallerMayNotCreateAndShowsConfigsOnlyToThoseWhoMaySeeThem() {
+    void authorizesCreationAndConfigsSeparately() {
         cluster.authorizer =
                 (caller, operation, type, name) -> name.equals("mine") && operation != AclOperation.DESCRIBE_CONFIGS;
 
@@ -210,7 +210,7 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void saysWhenTheQuorumDidNotAnswer() {
+    void reportsQuorumTimeout() {
         MetadataSource silent = new MetadataSource() {
             @Override
             public io.braid.image.ClusterImage image() {
@@ -237,7 +237,7 @@ class CreateTopicsHandlerTest {
         assertThat(answer.topics().find("a").errorMessage()).isEqualTo("no controller answered");
     }
 
-    // ---- the test's words
+    // ---- helpers
 
     private static io.braid.broker.config.ConfigValues values() {
         try {

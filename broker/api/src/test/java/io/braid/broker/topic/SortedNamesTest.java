@@ -35,7 +35,7 @@ class SortedNamesTest {
         for (int round = 0; round < 10; round++) {
             List<String> before = new ArrayList<>(model);
             List<String> gone = some(before, random);
-            List<String> come = new ArrayList<>(some(gone, random)); // made anew under the same names
+            List<String> come = new ArrayList<>(some(gone, random)); // recreated under the same names
             for (int i = random.nextInt(3) * random.nextInt(1500); i > 0; i--) {
                 come.add(name(random));
             }
@@ -62,7 +62,7 @@ class SortedNamesTest {
         return list.toArray(String[]::new);
     }
 
-    /** None, few, or half of them. */
+    /** Returns none, a few, or half of the names. */
     private static List<String> some(List<String> names, Random random) {
         int oneIn = new int[] {Integer.MAX_VALUE, 500, 2}[random.nextInt(3)];
         return names.stream().filter(name -> random.nextInt(oneIn) == 0).toList();

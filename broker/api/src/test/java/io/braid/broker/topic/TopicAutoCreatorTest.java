@@ -27,7 +27,7 @@ class TopicAutoCreatorTest {
             Fixture.NODE, slowly(), new TopicConfigs(values()), new TopicDefaults(1, -1, 100), PoolPolicy.DEFAULT));
 
     @Test
-    void requestsForANameThatIsBeingCreatedJoinTheCreation() {
+    void concurrentRequestsShareOneCreation() {
         CompletableFuture<Map<String, Errors>> first = creator.create(List.of("a", "b"));
         CompletableFuture<Map<String, Errors>> second = creator.create(List.of("b", "c"));
 
@@ -44,7 +44,7 @@ class TopicAutoCreatorTest {
     }
 
     @Test
-    void aNameThatSomebodyElseCreatedMeanwhileIsThere() {
+    void topicCreatedConcurrentlyCountsAsSuccess() {
         CompletableFuture<Map<String, Errors>> create = creator.create(List.of("a"));
         cluster.create("a", 5);
         answer(0);
@@ -54,7 +54,7 @@ class TopicAutoCreatorTest {
     }
 
     @Test
-    void aFailureIsToldAndTheNameMayBeTriedAgain() {
+    void failureIsReportedAndCreationCanBeRetried() {
         CompletableFuture<Map<String, Errors>> create = creator.create(List.of("a", "bad topic!"));
         results.get(0).complete(CommandResult.failed(Errors.REQUEST_TIMED_OUT, ""));
 

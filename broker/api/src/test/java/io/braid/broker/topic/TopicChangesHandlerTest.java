@@ -60,7 +60,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void refusesWhatIsAskedForTwiceOrNotAtAll() {
+        void rejectsDuplicateAndUnspecifiedTopics() {
             TopicImage a = cluster.create("a", 1);
             TopicImage b = cluster.create("b", 1);
             TopicImage c = cluster.create("c", 1);
@@ -84,7 +84,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void refusesWhenDeletionIsDisabled() {
+        void rejectsWhenDeletionIsDisabled() {
             cluster.config = Map.of("delete.topic.enable", "false");
             cluster.create("a", 1);
 
@@ -96,7 +96,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void refusesWhatTheCallerMayNotDelete() {
+        void deniesDeletionWithoutPermission() {
             TopicImage secret = cluster.create("secret", 1);
             cluster.authorizer = (caller, operation, type, name) -> false;
 
@@ -132,7 +132,7 @@ class TopicChangesHandlerTest {
     class CreatePartitions {
 
         @Test
-        void growsATopicInEveryVersion() {
+        void addsPartitionsInEveryVersion() {
             cluster.create("a", 1);
             int count = 1;
             for (short version : ApiKeys.CREATE_PARTITIONS.allVersions()) {
@@ -143,7 +143,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void refusesNoIncreaseTooManyAndUnknownTopics() {
+        void rejectsNoIncreaseTooManyPartitionsAndUnknownTopics() {
             cluster.create("a", 4);
 
             assertThat(outcome(3, false, grow("a", 4))).isEqualTo(Errors.INVALID_PARTITIONS);
@@ -154,9 +154,9 @@ class TopicChangesHandlerTest {
             assertThat(cluster.topic("a").partitionCount()).isEqualTo(4);
         }
 
-        /** Groups would look for their committed offsets in other partitions. */
+        /** Groups would map to other partitions and lose their committed offsets. */
         @Test
-        void refusesToGrowInternalTopics() {
+        void rejectsAddingPartitionsToInternalTopics() {
             CreatableTopic offsets = new CreatableTopic()
                     .setName("__consumer_offsets")
                     .setNumPartitions(4)
@@ -172,7 +172,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void validatesWithoutGrowing() {
+        void validatesWithoutAddingPartitions() {
             cluster.create("a", 1);
 
             assertThat(outcome(3, true, grow("a", 9))).isEqualTo(Errors.NONE);
@@ -180,7 +180,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void acceptsAssignmentsThatSayWhatThePartitionsGetAnyway() {
+        void acceptsAssignmentsThatMatchShardReplicas() {
             cluster.create("a", 1);
 
             assertThat(outcome(3, false, grow("a", 3, "1"))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
@@ -192,7 +192,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void refusesWhatTheCallerMayNotAlter() {
+        void deniesAddingPartitionsWithoutPermission() {
             cluster.create("a", 1);
             cluster.authorizer = (caller, operation, type, name) -> false;
 
@@ -212,7 +212,7 @@ class TopicChangesHandlerTest {
             return new CreatePartitionsTopic().setName(name).setCount(count).setAssignments(null);
         }
 
-        /** A list of replicas, of brokers with one digit, for each partition: "1" or "12". */
+        /** Each replica string lists the single-digit broker ids of one partition, such as "1" or "12". */
         private static CreatePartitionsTopic grow(String name, int count, String... replicas) {
             return grow(name, count)
                     .setAssignments(Arrays.stream(replicas)

@@ -24,7 +24,7 @@ final class ProgramSize {
 
     private static final int MAX_FOLDED_CHARACTERS = 1 << 18;
 
-    /** Stands for an escape such as {@code \d}, which cannot start a range. */
+    /** Represents an escape such as {@code \d}, which cannot start a range. */
     private static final int CLASS = -1;
 
     private static final Size NOTHING = new Size(0, 0);

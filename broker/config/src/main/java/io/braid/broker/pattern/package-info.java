@@ -1,2 +1,5 @@
-/** Regular expressions that clients send. Read {@link io.braid.broker.pattern.ClientPattern} first. Immutable; any thread. */
+/**
+ * Regular expressions that clients send. Read {@link io.braid.broker.pattern.ClientPattern} first. Immutable and
+ * thread-safe.
+ */
 package io.braid.broker.pattern;

@@ -7,12 +7,15 @@ import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Requests about one broker: they go there as they are. Stateless. */
+/** Forwards a request about one broker to that broker, unchanged. Stateless. */
 final class BrokerRouting implements Routing {
     private final ToIntBiFunction<ClusterMap, ApiMessage> broker;
     private final KeyRouting.Failure failure;
 
-    /** @param broker that a request is about; one that does not serve is taken for this one, which says so */
+    /**
+     * @param broker returns the target broker; if it is not alive, this broker handles the request and reports the
+     *     error
+     */
     BrokerRouting(ToIntBiFunction<ClusterMap, ApiMessage> broker, KeyRouting.Failure failure) {
         this.broker = broker;
         this.failure = failure;

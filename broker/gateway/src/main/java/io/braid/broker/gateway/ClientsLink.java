@@ -16,16 +16,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * One connection from a gateway, the clients whose requests come by it, and their order. Owned by its event loop, except for {@link #id}.
+ * One incoming connection from a gateway, with the state of its clients and the order of their requests. Owned by its
+ * event loop, except for {@link #id}.
  *
- * <p>Messages are served in the order in which they came. They wait while this broker has yet to hear that it serves what they ask for, and until what
- * came by an earlier connection of the same thread is served.
+ * <p>Messages are served in arrival order. They wait until this broker's metadata shows that it serves them, and until
+ * an earlier connection from the same gateway thread has been drained.
  */
 final class ClientsLink {
     private static final AtomicLong IDS = new AtomicLong();
     private static final AtomicLong REFUSALS = new AtomicLong();
 
-    /** Runs an action, on any thread, when this broker has the metadata of a version, or after a moment. */
+    /** Runs an action on any thread once this broker has a metadata version, or after a short timeout. */
     interface Wait {
         void until(long metadataVersion, Runnable action);
     }
@@ -34,7 +35,7 @@ final class ClientsLink {
 
     private static final class Client {
         final ConnectionState state;
-        long refusal; // 0 when requests are taken
+        long refusal; // 0 while requests are accepted
 
         Client(ConnectionState state) {
             this.state = state;
@@ -54,7 +55,7 @@ final class ClientsLink {
         this.wait = wait;
     }
 
-    /** What the gateway calls it; any thread. */
+    /** Returns the gateway's id for this connection. Callable from any thread. */
     Optional<ClientLink> id() {
         return id;
     }
@@ -63,9 +64,9 @@ final class ClientsLink {
         id = Optional.of(link);
     }
 
-    // ---- order
+    // ---- ordering
 
-    /** Runs an action when all that came before has run. If it is not ready it waits for metadata of a version first. */
+    /** Runs an action after all earlier ones. If it is not ready, it first waits for a metadata version. */
     void inOrder(BooleanSupplier ready, long metadataVersion, Runnable action) {
         waiting.add(new Message(ready, metadataVersion, action));
         if (!waits) {
@@ -84,14 +85,14 @@ final class ClientsLink {
                 wait.until(
                         next.metadataVersion(),
                         () -> loop.execute(() -> {
-                            waiting.remove().action().run(); // if it still is not ready, the gateway hears so
+                            waiting.remove().action().run(); // if it is still not ready, the gateway gets an error
                             goOn();
                         }));
             }
         }
     }
 
-    /** Serves nothing before an earlier connection is done with what it has read. */
+    /** Holds all messages until an earlier connection has finished the ones that it has read. */
     void follow(ClientsLink earlier) {
         waits = true;
         earlier.loop.execute(() -> {
@@ -100,35 +101,35 @@ final class ClientsLink {
         });
     }
 
-    /** A newer connection has taken its place. */
+    /** Marks this connection as superseded by a newer one. */
     void replace() {
         replaced = true;
     }
 
-    /** Whether nothing is served any more. */
+    /** Returns whether this connection no longer serves requests. */
     boolean isReplaced() {
         return replaced;
     }
 
     // ---- clients
 
-    /** Whether a request is not even to be looked at, because one before it was not. */
+    /** Returns whether a request must be rejected unprocessed because an earlier one was. */
     boolean refuses(ClientRequest request) {
         Client client = clients.get(request.client().connection());
         return replaced || (client != null && client.refusal > 0);
     }
 
-    /** All that comes behind a refused request is refused too, until the gateway knows. */
+    /** Rejects a request, and all later ones of its client until the gateway acknowledges the rejection. */
     ClientResponse refuse(ClientRequest request) {
         long refusal = REFUSALS.incrementAndGet();
         client(request.client()).refusal = refusal;
         return ClientResponse.busy(refusal);
     }
 
-    /** The state of a client, which lasts as long as its own connection. */
+    /** Returns a client's state, which lives as long as the client's connection to the gateway. */
     ConnectionState state(RemoteClient client) {
         ConnectionState state = client(client).state;
-        if (!state.principal().equals(client.principal())) { // it has logged in again
+        if (!state.principal().equals(client.principal())) { // the client has reauthenticated
             state.identify(client.principal());
         }
         return state;
@@ -138,7 +139,7 @@ final class ClientsLink {
         return clients.computeIfAbsent(
                 client.connection(),
                 number -> new Client(new ConnectionState(
-                        IDS.decrementAndGet(), // connections to this broker count upwards
+                        IDS.decrementAndGet(), // direct connections use positive ids
                         client.listener(),
                         client.address(),
                         client.principal(),

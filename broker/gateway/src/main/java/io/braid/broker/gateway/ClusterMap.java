@@ -11,18 +11,18 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Which broker leads or coordinates what, in one image. Immutable.
+ * The leaders and coordinators in one metadata image. Immutable.
  *
- * @param self this broker, which also answers for what does not exist
+ * @param self this broker, which also responds for resources that do not exist
  */
 record ClusterMap(ClusterImage image, int self) {
 
-    /** A topic by its name, or by its id where the name is empty. */
+    /** Returns a topic by name, or by id if the name is empty. */
     Optional<TopicImage> topic(String name, Uuid id) {
         return name == null || name.isEmpty() ? image.topic(id) : image.topic(name);
     }
 
-    /** Whether a partition exists. */
+    /** Returns whether a partition exists. */
     boolean has(String name, Uuid id, int partition) {
         return partition >= 0
                 && topic(name, id)
@@ -30,7 +30,7 @@ record ClusterMap(ClusterImage image, int self) {
                         .isPresent();
     }
 
-    /** The leader of a partition, {@link Routing#NOBODY} when it has none now. */
+    /** Returns the leader of a partition, or {@link Routing#NOBODY} if it has none. */
     int leader(String name, Uuid id, int partition) {
         Optional<TopicImage> topic = topic(name, id);
         return topic.isEmpty() || partition < 0 || partition >= topic.get().partitionCount()
@@ -39,9 +39,9 @@ record ClusterMap(ClusterImage image, int self) {
     }
 
     /**
-     * The leader epoch for a request that is sent by this map: the client does not follow leaders, so its own may be old.
+     * Returns the leader epoch for a forwarded request. The client does not track leaders, so its epoch may be stale.
      *
-     * @param known what the client knows, -1 for nothing
+     * @param known the client's epoch, or -1
      */
     int epoch(String name, Uuid id, int partition, int known) {
         if (known < 0 || !has(name, id, partition)) {
@@ -51,7 +51,7 @@ record ClusterMap(ClusterImage image, int self) {
         return Math.max(known, shard.leaderEpoch());
     }
 
-    /** The broker that coordinates a key by its partition of an internal topic; this one while there is no such topic. */
+    /** Returns the coordinator of a key in an internal topic, or this broker if the topic does not exist yet. */
     int coordinator(String topicName, String key) {
         return image.topic(topicName)
                 .map(topic -> alive(image.shardOf(topic, CoordinatorTopic.partitionOf(key, topic))
@@ -59,12 +59,12 @@ record ClusterMap(ClusterImage image, int self) {
                 .orElse(self);
     }
 
-    /** The broker whose id the cluster has as a node, see {@link io.braid.broker.handler.GatewayView}. */
+    /** Returns the id of the single node that clients see; see {@link io.braid.broker.handler.GatewayView}. */
     int node() {
         return GatewayView.nodeId(image);
     }
 
-    /** All brokers that serve. */
+    /** Returns all unfenced brokers. */
     List<Integer> brokers() {
         return image.brokers().stream()
                 .filter(broker -> !broker.fenced())
@@ -72,7 +72,7 @@ record ClusterMap(ClusterImage image, int self) {
                 .toList();
     }
 
-    /** The broker itself, {@link Routing#NOBODY} when it does not serve. */
+    /** Returns the broker, or {@link Routing#NOBODY} if it is fenced or unknown. */
     int alive(int broker) {
         return image.broker(broker).filter(known -> !known.fenced()).isPresent() ? broker : Routing.NOBODY;
     }

@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupDescribe. */
+/** Splits ConsumerGroupDescribe by group coordinator. */
 final class ConsumerGroupDescribeRouting
         extends SplitRouting<
                 ConsumerGroupDescribeRequestData, String, ConsumerGroupDescribeResponseData, DescribedGroup> {

@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteGroups. */
+/** Splits DeleteGroups by group coordinator. */
 final class DeleteGroupsRouting
         extends SplitRouting<DeleteGroupsRequestData, String, DeleteGroupsResponseData, DeletableGroupResult> {
 

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPa
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteRecords. */
+/** Splits DeleteRecords by partition leader. */
 final class DeleteRecordsRouting
         extends SplitRouting<
                 DeleteRecordsRequestData,

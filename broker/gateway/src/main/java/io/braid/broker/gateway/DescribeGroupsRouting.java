@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeGroups. */
+/** Splits DescribeGroups by group coordinator. */
 final class DescribeGroupsRouting
         extends SplitRouting<DescribeGroupsRequestData, String, DescribeGroupsResponseData, DescribedGroup> {
 

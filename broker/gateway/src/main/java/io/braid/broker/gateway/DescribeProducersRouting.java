@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionRe
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeProducers. */
+/** Splits DescribeProducers by partition leader. */
 final class DescribeProducersRouting
         extends SplitRouting<DescribeProducersRequestData, Integer, DescribeProducersResponseData, PartitionResponse> {
 

@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeTransactions. */
+/** Splits DescribeTransactions by transaction coordinator. */
 final class DescribeTransactionsRouting
         extends SplitRouting<
                 DescribeTransactionsRequestData, String, DescribeTransactionsResponseData, TransactionState> {

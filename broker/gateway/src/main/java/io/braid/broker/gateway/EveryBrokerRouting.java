@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Requests for what all brokers have: each is asked, and the answer has it all. Stateless.
+ * Sends a request to every broker and merges the responses. Stateless.
  *
- * @param <R> the response
+ * @param <R> the response type
  */
 final class EveryBrokerRouting<R extends ApiMessage> implements Routing {
     private final Function<R, Short> error;
@@ -21,14 +21,14 @@ final class EveryBrokerRouting<R extends ApiMessage> implements Routing {
     private final BiConsumer<Integer, R> sign;
 
     /**
-     * @param error code of a response that says that a broker could not tell
-     * @param join one response of several without errors
+     * @param error returns the top-level error code of a response
+     * @param join merges successful responses
      */
     EveryBrokerRouting(Function<R, Short> error, Function<List<R>, R> join, KeyRouting.Failure failure) {
         this(error, join, failure, (broker, answer) -> {});
     }
 
-    /** @param sign puts the id of a broker into its answer */
+    /** @param sign adds a broker's id to its response */
     EveryBrokerRouting(
             Function<R, Short> error,
             Function<List<R>, R> join,
@@ -44,7 +44,8 @@ final class EveryBrokerRouting<R extends ApiMessage> implements Routing {
     public Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
         Map<Integer, ApiMessage> parts = new LinkedHashMap<>();
         map.brokers()
-                .forEach(broker -> parts.put(broker, (ApiMessage) request.duplicate())); // to tell the answers apart
+                .forEach(broker -> parts.put(
+                        broker, (ApiMessage) request.duplicate())); // parts are matched to responses by identity
         return parts.isEmpty() ? Map.of(map.self(), request) : parts;
     }
 
@@ -54,19 +55,19 @@ final class EveryBrokerRouting<R extends ApiMessage> implements Routing {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // a routing gets messages of its API only
+    @SuppressWarnings("unchecked") // a routing receives only messages of its API
     public ApiMessage from(int broker, ApiMessage answer) {
         sign.accept(broker, (R) answer);
         return answer;
     }
 
-    /** Asked again, a part would go to all brokers, and those that have answered would be in the answer twice. */
+    /** Never retries, because a retry would go to all brokers and duplicate the responses already received. */
     @Override
     public Sorted unsent(short version, ApiMessage part) {
         return Sorted.settled(unserved(version, part));
     }
 
-    /** All or nothing: the client asks again when one broker could not tell. */
+    /** Never retries: if one broker fails, the entire request fails and the client retries. */
     @Override
     public Sorted sort(ClusterMap map, short version, ApiMessage part, ApiMessage answer, BooleanSupplier early) {
         return Sorted.settled(answer);
@@ -78,7 +79,7 @@ final class EveryBrokerRouting<R extends ApiMessage> implements Routing {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // a routing gets messages of its API only
+    @SuppressWarnings("unchecked") // a routing receives only messages of its API
     public ApiMessage join(short version, List<ApiMessage> answers) {
         List<R> all = answers.stream().map(answer -> (R) answer).toList();
         return all.stream()

@@ -23,19 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the requests of clients that reach this broker only. What others serve is passed on to them. Thread-safe; what belongs to a client is owned
- * by the event loop of its connection.
+ * Handles the requests of clients that can reach only this broker, and forwards those that other brokers serve.
+ * Thread-safe; each client's state is owned by its connection's event loop.
  */
 public final class Gateway implements RequestHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
     private static final long WARNING_MS = 60_000;
 
     /**
-     * How much a gateway holds while leaders change.
+     * The limits on holding requests during leader changes.
      *
-     * @param holdMs how long a request may take before its client is told to try again
-     * @param maxHeldBytes of all requests that are held
-     * @param sessionHeap the heap of fetch sessions, which the gateway shares with the sessions of this broker
+     * @param holdMs the time that a request may be held before its client gets a retriable error
+     * @param maxHeldBytes the total size of held requests
+     * @param sessionHeap the heap for fetch sessions, shared with this broker's own sessions
      */
     public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {}
 
@@ -54,10 +54,10 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private final AtomicLong warnedMs = new AtomicLong(Long.MIN_VALUE / 2);
 
     /**
-     * @param handlers of the ordinary listeners
-     * @param entrance where the requests of clients go in that this broker serves itself
-     * @param endFetchWait has a client's fetch answered with what there is; called on its event loop
-     * @param options how to connect to brokers
+     * @param handlers the handlers of the regular listeners
+     * @param entrance receives the requests that this broker serves itself
+     * @param endFetchWait completes a client's waiting fetch with the available data; called on its event loop
+     * @param options the options for connections to brokers
      */
     public Gateway(
             int brokerId,
@@ -99,7 +99,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** What a gateway speaks. */
+    /** Returns the APIs that a gateway supports. */
     public ApiCatalog catalog() {
         return catalog;
     }
@@ -108,7 +108,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     public void handle(RequestContext request) {
         if (request.body() instanceof ApiVersionsRequestData asked) {
             if (asked.nodeId() >= 0) {
-                asked.setNodeId(brokerId); // whatever node the client takes it for
+                asked.setNodeId(brokerId); // accept whichever node id the client expects
             }
             versions.handle(request);
         } else if (request.apiKey() == ApiKeys.FETCH.id) {
@@ -121,7 +121,9 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** Has one broker answer a request as it is, whoever leads or coordinates. On the event loop of the client's connection. */
+    /**
+     * Forwards a request unchanged to one broker, regardless of leadership. Must be called on the client's event loop.
+     */
     public void pass(RequestContext request, int broker) {
         client(request.connection()).ask(broker, request, request.body(), () -> true, served -> {
             if (served.muteMs() > request.muteMs()) {
@@ -132,7 +134,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
                             request::reply,
                             () -> request.close(
                                     served.reason().isEmpty()
-                                            ? "broker " + broker + " does not answer"
+                                            ? "broker " + broker + " did not respond"
                                             : served.reason()));
         });
     }
@@ -171,7 +173,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         return held;
     }
 
-    /** As this broker knows it now. */
+    /** Returns the map for this broker's latest image. */
     ClusterMap map() {
         return new ClusterMap(metadata.image(), brokerId);
     }
@@ -180,7 +182,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         endFetchWait.accept(client);
     }
 
-    /** Whether the other brokers understand what is passed on to them. */
+    /** Returns whether the other brokers support forwarded requests. */
     boolean mayPassOn() {
         short level = metadata.image().metadataVersion();
         if (level >= MetadataVersion.GATEWAYS) {
@@ -190,7 +192,8 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         long last = warnedMs.get();
         if (nowMs - last > WARNING_MS && warnedMs.compareAndSet(last, nowMs)) {
             LOG.warn(
-                    "event=gateway_waits reason=\"other brokers serve its clients from {} {} on; it is {}\"",
+                    "event=gateway_waits reason=\"forwarding to other brokers requires {} {}, but the cluster is"
+                            + " at {}\"",
                     MetadataVersion.FEATURE,
                     MetadataVersion.GATEWAYS,
                     level);
@@ -198,17 +201,17 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         return false;
     }
 
-    /** Requests that wait for another leader; any thread. */
+    /** Returns the number of requests that wait for a new leader. Callable from any thread. */
     public int heldRequests() {
         return held.count();
     }
 
-    /** Their bytes; any thread. */
+    /** Returns the total size of the held requests. Callable from any thread. */
     public long heldBytes() {
         return held.bytes();
     }
 
-    /** Ends the connections to other brokers. */
+    /** Closes the connections to other brokers. */
     @Override
     public void close() {
         links.forEach((loop, of) -> {

@@ -21,9 +21,12 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** One client of a gateway: what it asks goes to this broker or to others. Owned by its connection's event loop. */
+/**
+ * One client of a gateway. Dispatches its requests to this broker or forwards them to others. Owned by its connection's
+ * event loop.
+ */
 final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
-    /** A broker that is behind is asked again after this, though the map has not changed. */
+    /** The backoff before retrying a broker whose metadata lags, if the map does not change first. */
     static final long RETRY_MS = 50;
 
     private final Gateway gateway;
@@ -33,9 +36,9 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
     private final GatewayFetches fetches;
     private final QuotaBackpressure backpressure;
     private final ReturnedBatches returned = new ReturnedBatches();
-    /** Other brokers that know the client. */
+    /** The other brokers that hold state for this client. */
     private final Set<Integer> known = new HashSet<>();
-    /** Those that refuse all requests until they are told that their last refusal is known. */
+    /** The brokers that reject all requests until the gateway acknowledges their last rejection, with its number. */
     private final Map<Integer, Long> refusals = new HashMap<>();
 
     private boolean awaitsChange;
@@ -54,10 +57,13 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         });
     }
 
-    /** A request, and whether it was ended. */
+    /** A client request and whether it has been completed. */
     static final class Asked {
         final RequestContext context;
-        /** Produce with acks=0: leaders are asked for an answer, which tells whether it has to be sent again. */
+        /**
+         * True for Produce with acks=0. It is forwarded with acks=1, because the response shows whether a retry is
+         * needed.
+         */
         final boolean silent;
 
         boolean ended;
@@ -83,13 +89,14 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
                 new Asked(context), routing, context.apiVersion(), context.body(), context.sizeBytes(), nowMs()));
     }
 
-    // ---- asking brokers
+    // ---- forwarding
 
     /**
-     * Has a broker serve a part of what the client asked. The callback runs on the event loop, perhaps before this returns.
+     * Sends part of a client's request to a broker. The callback runs on the event loop, possibly before this method
+     * returns.
      *
-     * @param part valid until the callback runs
-     * @param wanted whether it is still to be sent, asked when there is a connection to the broker
+     * @param part must stay valid until the callback runs
+     * @param wanted checked once the broker is connected; the part is not sent if it returns false
      */
     void ask(int broker, RequestContext whole, ApiMessage part, BooleanSupplier wanted, Consumer<Served> served) {
         if (broker == gateway.brokerId()) {
@@ -111,7 +118,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         }
         known.add(broker);
         Long refusal = refusals.remove(broker);
-        if (refusal != null) { // whoever sent the request has heard so, and what is sent from now on is in order
+        if (refusal != null) { // the sender has seen the rejection, so requests from now on are in order
             links.tell(broker, new ClientNotice(connection.id(), News.GOES_ON, refusal));
         }
         RemoteClient client = new RemoteClient(
@@ -136,7 +143,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         });
     }
 
-    /** What quotas count of a part. */
+    /** Returns the size of a part for quota accounting. */
     private static int recordBytes(ApiMessage part) {
         int bytes = 0;
         if (part instanceof ProduceRequestData produce) {
@@ -151,7 +158,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         return bytes;
     }
 
-    /** Has a broker answer the fetch that it was asked with what there is. */
+    /** Tells a broker to complete this client's waiting fetch with the available data. */
     void endFetchWait(int broker) {
         if (broker == gateway.brokerId()) {
             gateway.endFetchWait(connection);
@@ -160,7 +167,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         }
     }
 
-    /** Takes the answer of this broker, given on any thread, to the event loop. */
+    /** Moves a local response from any thread to the event loop. */
     private final class Here implements ReplySink {
         private final Consumer<Served> served;
 
@@ -192,7 +199,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         }
     }
 
-    // ---- what the lane wants
+    // ---- Lane.Shell
 
     @Override
     public ClusterMap map() {
@@ -224,7 +231,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
                 case CLOSED -> {
                     if (part instanceof ProduceRequestData && broker != gateway.brokerId()) {
                         lane.onLost(
-                                passage, part, nowMs()); // that broker is cut off from the cluster, and this one is not
+                                passage, part, nowMs()); // that broker is cut off from the cluster, but this one is not
                         return;
                     }
                     if (!asked.ended) {
@@ -256,7 +263,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         }
     }
 
-    /** As without a gateway, an error ends the connection, so that the producer notices. */
+    /** As without a gateway, an error closes the connection so that the producer notices. */
     private static void endSilently(RequestContext context, ProduceResponseData answer) {
         Optional<Errors> error = answer.responses().stream()
                 .flatMap(topic -> topic.partitionResponses().stream())
@@ -281,7 +288,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         }
     }
 
-    /** Runs the action on the event loop when the map has changed, or after {@code maxMs}. */
+    /** Runs the action on the event loop when the map changes, or after {@code maxMs}. */
     void onChange(long maxMs, Runnable action) {
         long seen = gateway.map().image().version();
         var unused = gateway.metadata()

@@ -15,8 +15,9 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The fetches of one client of a gateway, one after the other. All leaders are asked at once and wait for data; as soon as one has some, the others
- * are told to answer too, so that nothing is read ahead of the client. Owned by the connection's event loop.
+ * Serves the fetches of one gateway client, one at a time. All leaders are queried concurrently and wait for data. As
+ * soon as one returns data, the others are told to respond too, so the gateway never reads ahead of the client. Owned
+ * by the connection's event loop.
  */
 final class GatewayFetches {
     private static final int INITIAL_EPOCH = 0;
@@ -28,7 +29,7 @@ final class GatewayFetches {
     private final SharedBudget sessionHeap;
     private final Principal user;
     private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
-    private SplitSession session = new SplitSession(SplitSession.NONE, false); // of the client, if it has one
+    private SplitSession session = new SplitSession(SplitSession.NONE, false); // the client's session, if it has one
     private long chargedBytes; // for the session
     private int lastId;
     private boolean closed;
@@ -46,7 +47,7 @@ final class GatewayFetches {
         }
     }
 
-    /** What is under way is answered by the brokers that were asked. */
+    /** Releases the session. Fetches in flight complete when their brokers respond. */
     void onClosed() {
         closed = true;
         tryChargeSession(0);
@@ -145,7 +146,7 @@ final class GatewayFetches {
             Map<Integer, FetchRequestData> parts = of.parts(client.map(), request, leftMs());
             hurried = false;
             asked.addAll(parts.keySet());
-            asking = true; // answers may come at once
+            asking = true; // responses may arrive synchronously
             parts.forEach((broker, part) ->
                     client.ask(broker, context, part, () -> !closed, served -> onServed(broker, served)));
             asking = false;
@@ -169,13 +170,14 @@ final class GatewayFetches {
             if (!asking) {
                 if (!of.hasNews() && of.hasRefusals() && !asked.isEmpty()) {
                     client.onChange(
-                            GatewayClient.RETRY_MS, this::hurry); // or what has moved would wait for the other leaders
+                            GatewayClient.RETRY_MS,
+                            this::hurry); // otherwise a moved partition would wait for the other leaders
                 }
                 conclude();
             }
         }
 
-        /** Has the leaders that still wait for data answer with what they have. */
+        /** Tells the leaders that still wait for data to respond now. */
         private void hurry() {
             if (!hurried) {
                 hurried = true;

@@ -3,7 +3,7 @@ package io.braid.broker.gateway;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a gateway holds for all its clients while leaders change, and the cap on that. Thread-safe. */
+/** Accounts for the requests that a gateway holds during leader changes, and enforces their size limit. Thread-safe. */
 final class HeldRequests {
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
@@ -13,7 +13,7 @@ final class HeldRequests {
         this.maxBytes = maxBytes;
     }
 
-    /** Counts a request; false, and it is not counted, when there is no room. */
+    /** Adds a request, or returns false if there is no room. */
     boolean add(long requestBytes) {
         if (bytes.addAndGet(requestBytes) > maxBytes) {
             bytes.addAndGet(-requestBytes);

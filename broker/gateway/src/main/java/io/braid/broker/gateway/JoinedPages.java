@@ -16,12 +16,12 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** One page of what all brokers have, made of a page of each. Stateless. */
+/** Merges one page from each broker into a cluster-wide page. Stateless. */
 final class JoinedPages {
-    /** As many entries as one broker gives at once. */
+    /** The maximum page size, which equals that of a single broker. */
     static final int LARGEST = 10_000;
 
-    /** @param next behind which id the next page begins; "" when there is none */
+    /** @param next the cursor for the next page, or "" if this is the last */
     private record Page<T>(List<T> entries, String next) {}
 
     private JoinedPages() {}
@@ -49,12 +49,12 @@ final class JoinedPages {
     }
 
     /**
-     * Joins pages whose entries are in the order of their ids.
+     * Merges pages that are sorted by id.
      *
-     * <p>Where the first of them ends, this one does: others may have something behind that.
+     * <p>The result ends at the lowest cursor, because that broker may have further entries before the other cursors.
      */
     private static <T> Page<T> join(List<Page<T>> pages, Function<T, String> id) {
-        TreeMap<String, T> entries = new TreeMap<>(); // one that has just moved may be told by two brokers
+        TreeMap<String, T> entries = new TreeMap<>(); // two brokers may report an entry that has just moved
         pages.forEach(page -> page.entries().forEach(entry -> entries.put(id.apply(entry), entry)));
         Optional<String> end =
                 pages.stream().map(Page::next).filter(next -> !next.isEmpty()).min(Comparator.naturalOrder());
@@ -65,12 +65,13 @@ final class JoinedPages {
                 : new Page<>(known.subList(0, LARGEST), id.apply(known.get(LARGEST - 1)));
     }
 
-    /** Each broker has looked at the same topics, and at what is stored of those partitions that it leads. */
+    /** Merges sums. Every broker has counted the same topics, but only the storage of the partitions that it leads. */
     static TopicSumsResponse sums(List<TopicSumsResponse> answers) {
         TopicPlace next = answers.get(0).next();
         if (!answers.stream().allMatch(answer -> answer.next().equals(next))) {
             return new TopicSumsResponse(
-                    Errors.COORDINATOR_NOT_AVAILABLE); // some do not know yet of a new topic: ask again
+                    Errors.COORDINATOR_NOT_AVAILABLE); // some brokers do not know a new topic yet, so the client must
+            // retry
         }
         TreeMap<String, TopicSum> sums = new TreeMap<>();
         answers.get(0).sums().forEach(sum -> sums.put(sum.prefix(), sum));

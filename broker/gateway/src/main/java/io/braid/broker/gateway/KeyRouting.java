@@ -12,14 +12,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Requests about one group or transactional id: they go to its coordinator as they are. It recognises what is repeated, as it has to for clients that
- * lose their connection. Stateless.
+ * Forwards a request about one group or transactional id to its coordinator, unchanged. Retries are safe because
+ * coordinators already handle them for clients that lose their connection. Stateless.
  *
- * @param <Q> the request
- * @param <R> the response
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Routing {
-    /** The answer to a request that says that all of it failed. */
+    /** Builds the response that fails an entire request. */
     @FunctionalInterface
     interface Failure {
         ApiMessage of(short version, ApiMessage request, Errors error);
@@ -32,9 +32,10 @@ final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Ro
     private final boolean ordered;
 
     /**
-     * @param key null or "" for a request that any broker serves
-     * @param error of a response in which everything has failed, the code of that
-     * @param ordered whether a late request would undo what a later one did; coordinators notice that where members have generations
+     * @param key returns the group id or transactional id, or null or "" if any broker can serve the request
+     * @param error returns the error code of a response in which the entire request failed
+     * @param ordered whether a delayed request could undo a later one; false where the coordinator detects this by
+     *     the member's generation
      */
     KeyRouting(Place place, Function<Q, String> key, Function<R, Short> error, Failure failure, boolean ordered) {
         this.place = place;
@@ -44,8 +45,8 @@ final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Ro
         this.ordered = ordered;
     }
 
-    /** Empty for a request that any broker serves. */
-    @SuppressWarnings("unchecked") // a routing gets messages of its API only
+    /** Returns the routed item, or empty if any broker can serve the request. */
+    @SuppressWarnings("unchecked") // a routing receives only messages of its API
     private Optional<Row<ApiMessage>> row(ApiMessage request) {
         String of = key.apply((Q) request);
         return of == null || of.isEmpty() ? Optional.empty() : Optional.of(Row.of(of, request));

@@ -11,65 +11,69 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The requests of one connection that a gateway passes on, in order.
+ * Forwards the requests of one connection in order.
  *
- * <p>They go out as they come, without waiting for each other's answers. One that is refused because a leader changes is held, and whatever was not
- * sent yet stays behind it: the client gets its answers in order, so none of that could be answered earlier. This keeps requests that change the same
- * partition, group or transaction from passing each other:
+ * <p>Requests are pipelined: each is sent without waiting for earlier responses. A request that is rejected because of
+ * a leader change is held, and all unsent requests queue after it. The client receives responses in order, so this
+ * delays none of them. These rules prevent the reordering of requests that change the same partition, group or
+ * transaction:
  *
  * <ul>
- *   <li>Nothing new is sent while an earlier request is held, is sent again, or is on its way to a broker that leads no longer.
- *   <li>What changes offsets, groups or transactions is sent when an earlier request that changes the same is answered.
- *   <li>Held requests are sent again one after the other, the oldest first, and only when nothing else that changes the same is on its way.
- *   <li>Where a later request has taken effect all the same, an earlier one is sent again only if brokers notice that it comes late. Else the
- *       client gets the refusal, and decides.
+ * <li>No new request is sent while an earlier one is held, is being retried, or is in flight to a former leader.
+ * <li>A request that changes offsets, groups or transactions waits for the responses to earlier requests with the
+ *     same ordering key.
+ * <li>Held requests are retried one at a time, oldest first, and only while no other request with the same key is
+ *     in flight.
+ * <li>If a later request has taken effect anyway, an earlier one is retried only if brokers can detect that it is
+ *     late. Otherwise the client receives the error and decides.
  * </ul>
  *
- * <p>Knows no clock and no network. Owned by the connection's event loop; calls may come from within those to the shell.
+ * <p>Has no clock or network dependencies. Owned by the connection's event loop; the shell may call back reentrantly.
  *
- * @param <T> what the shell knows a request by
+ * @param <T> the shell's handle for a request
  */
 final class Lane<T> {
 
-    /** What the lane has done for it. */
+    /** The I/O that a lane needs. */
     interface Shell<T> {
         ClusterMap map();
 
         /**
-         * Sends a part to a broker, this one included; tells {@link #onAnswer}, {@link #onUnsent} or {@link #onLost}, perhaps before it returns. What
-         * is sent to a broker arrives there in order, and what was lost arrives before anything that is sent later, or never.
-         * When a broker refuses a part without a look, it refuses all that comes behind it too, until what is sent after this lane has heard so.
+         * Sends a part to a broker, which may be this one, and calls {@link #onAnswer}, {@link #onUnsent} or
+         * {@link #onLost}, possibly before returning. Parts reach a broker in order, and a lost part arrives before any
+         * later one or never. After a broker rejects a part unprocessed, it rejects all later ones until those sent
+         * after this lane learned of the rejection.
          */
         void send(Passage<T> passage, int broker, ApiMessage part);
 
-        /** Answers the client; without an answer when it wanted none. */
+        /** Completes the client's request. The response is empty if the client expects none. */
         void answer(T request, Optional<ApiMessage> answer);
 
-        /** Has {@link #onChange} called when the map has changed, or soon in any case. */
+        /** Schedules {@link #onChange} for when the map changes, or after a short timeout. */
         void awaitChange();
 
-        /** Counts a request that is held; false when there is no room, and then it is not counted. */
+        /** Accounts for a held request, or returns false if there is no room. */
         boolean hold(long bytes);
 
-        /** A request that was counted is held no longer. */
+        /** Releases a request that {@link #hold} accepted. */
         void release(long bytes);
     }
 
     private final Shell<T> shell;
     private final long holdMs;
-    /** As they came, up to 64 or so; the first one is not done. */
+    /** In arrival order, up to about 64; the first is never done. */
     private final List<Passage<T>> passages = new ArrayList<>();
 
     private boolean advancing;
     private boolean closed;
 
-    /** @param holdMs how long a request may wait for a leader before its client gets a refusal */
+    /** @param holdMs the time that a request may wait for a leader before its client gets an error */
     Lane(Shell<T> shell, long holdMs) {
         this.shell = shell;
         this.holdMs = holdMs;
     }
 
-    /** Takes a request. */
+    /** Accepts a new request. */
     void onRequest(Passage<T> passage) {
         if (closed) {
             shell.answer(passage.request(), Optional.empty());
@@ -77,12 +81,12 @@ final class Lane<T> {
         }
         passages.add(passage);
         advance(passage.begunMs());
-        if (passage.stage == Stage.QUEUED) { // the frames of a connection are bounded, so it is not counted as held
+        if (passage.stage == Stage.QUEUED) { // not counted as held, because a connection's frames are already bounded
             passage.waitsMs(passage.begunMs());
         }
     }
 
-    /** A broker has answered a part; {@code answer} is empty for a request that gets none. */
+    /** Processes a broker's response to a part. {@code answer} is empty if the request has no response. */
     void onAnswer(Passage<T> passage, ApiMessage part, Optional<ApiMessage> answer, long nowMs) {
         ClusterMap map = shell.map();
         Sorted sorted = answer.map(given -> passage.routing().from(passage.brokerOf(part), given))
@@ -92,31 +96,31 @@ final class Lane<T> {
         take(map, passage, part, sorted, nowMs);
     }
 
-    /** Whether an earlier request that changes the same as a part is not done with it. */
+    /** Returns whether an earlier request with one of the part's ordering keys is unfinished. */
     private boolean isEarly(ClusterMap map, Passage<T> passage, ApiMessage part) {
         Set<Subject> subjects = passage.routing().changed(map, part);
         return passages.subList(0, passages.indexOf(passage)).stream()
                 .anyMatch(earlier -> earlier.stage != Stage.DONE && earlier.concerns(map, subjects));
     }
 
-    /** A part could not be sent, or was refused without having been looked at. */
+    /** Processes a part that could not be sent or was rejected unprocessed. */
     void onUnsent(Passage<T> passage, ApiMessage part, long nowMs) {
         take(shell.map(), passage, part, passage.routing().unsent(passage.version(), part), nowMs);
     }
 
-    /** A part was sent, and its answer will not come. */
+    /** Processes a part that was sent but whose response was lost. */
     void onLost(Passage<T> passage, ApiMessage part, long nowMs) {
         ClusterMap map = shell.map();
         take(map, passage, part, passage.routing().lost(map, passage.version(), part), nowMs);
     }
 
-    /** The map has changed, or a moment has passed. */
+    /** Retries held requests after the map has changed or a backoff has elapsed. */
     void onChange(long nowMs) {
         passages.forEach(passage -> passage.news = true);
         advance(nowMs);
     }
 
-    /** The client is gone: nothing is held any more. */
+    /** Drops all queued and held requests because the client has disconnected. */
     void onClosed() {
         closed = true;
         for (Passage<T> passage : List.copyOf(passages)) {
@@ -130,7 +134,10 @@ final class Lane<T> {
         }
     }
 
-    /** Whether what waited for a connection to its broker may still go there: the client is there, and nothing earlier has come back. */
+    /**
+     * Returns whether a part that waited for a connection may still be sent: the client is connected, and no earlier
+     * request needs a retry.
+     */
     boolean mayLeave(Passage<T> passage) {
         for (Passage<T> earlier : passages) {
             if (earlier == passage) {
@@ -143,23 +150,23 @@ final class Lane<T> {
         return !closed;
     }
 
-    // ---- what may go on
+    // ---- scheduling
 
     private void advance(long nowMs) {
         if (advancing) {
-            return; // called from within, and all is looked at again there
+            return; // a reentrant call; the outer loop rechecks everything
         }
         advancing = true;
         try {
             while (!closed && goOn(shell.map(), nowMs)) {
-                // until all that is left waits
+                // until all remaining requests must wait
             }
         } finally {
             advancing = false;
         }
     }
 
-    /** Does the next thing that can be done now; false when there is none. */
+    /** Performs the next possible step, or returns false if there is none. */
     private boolean goOn(ClusterMap map, long nowMs) {
         boolean astray = false;
         for (int i = 0; i < passages.size(); i++) {
@@ -174,7 +181,7 @@ final class Lane<T> {
                 }
                 case SENT -> {
                     if (passage.isOpen()) {
-                        return false; // a part was refused, the others are not answered yet
+                        return false; // one part was rejected, and others are still in flight
                     }
                     astray |= passage.isAstray(map);
                 }
@@ -185,14 +192,16 @@ final class Lane<T> {
                     return false;
                 }
                 case DONE -> {
-                    // and an earlier one is not
+                    // an earlier request is still unfinished
                 }
             }
         }
         return false;
     }
 
-    /** Whether it changes the same as one that is on its way, and brokers could not tell one from the other. */
+    /**
+     * Returns whether a request in flight has one of the same ordering keys, and brokers could not detect a reordering.
+     */
     private boolean mustWait(ClusterMap map, Passage<T> queued) {
         if (queued.routing().followsAtOnce()) {
             return false;
@@ -239,7 +248,7 @@ final class Lane<T> {
             }
         }
         if (flights.isEmpty()) {
-            finish(passage); // all that was left of it came too late
+            finish(passage); // all remaining parts were overtaken and given up
         }
     }
 
@@ -266,7 +275,7 @@ final class Lane<T> {
             while (!passages.isEmpty() && passages.get(0).stage == Stage.DONE) {
                 passages.remove(0);
             }
-            passages.forEach(later -> later.news = true); // one that came too early does so no longer
+            passages.forEach(later -> later.news = true); // a request that was rejected as out of order may now succeed
         }
         shell.answer(passage.request(), passage.answer());
     }

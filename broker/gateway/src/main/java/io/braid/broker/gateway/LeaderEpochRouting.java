@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEnd
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetForLeaderEpoch. */
+/** Splits OffsetForLeaderEpoch by partition leader. */
 final class LeaderEpochRouting
         extends SplitRouting<
                 OffsetForLeaderEpochRequestData,

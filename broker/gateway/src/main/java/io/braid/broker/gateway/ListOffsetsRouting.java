@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListOffsets. */
+/** Splits ListOffsets by partition leader. */
 final class ListOffsetsRouting
         extends SplitRouting<
                 ListOffsetsRequestData, ListOffsetsPartition, ListOffsetsResponseData, ListOffsetsPartitionResponse> {

@@ -7,7 +7,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetFetch in the versions that name several groups. */
+/** Splits the batched versions of OffsetFetch by group coordinator. */
 final class OffsetFetchRouting
         extends SplitRouting<
                 OffsetFetchRequestData, OffsetFetchRequestGroup, OffsetFetchResponseData, OffsetFetchResponseGroup> {

@@ -11,29 +11,28 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One request of a client on its way through a gateway: what of it is still to be asked, what was asked, and what was answered. Owned by its {@link
- * Lane}.
+ * One client request in a gateway, with its unsent, in-flight and completed parts. Owned by its {@link Lane}.
  *
- * @param <T> what the shell knows the request by
+ * @param <T> the shell's handle for the request
  */
 final class Passage<T> {
-    /** Where a request stands. */
+    /** The progress of a request. */
     enum Stage {
-        /** Nothing of it was sent. */
+        /** No part has been sent. */
         QUEUED,
-        /** All of it was sent once. */
+        /** All parts have been sent once. */
         SENT,
-        /** All that was sent is answered; something was refused, and waits for another leader. */
+        /** No part is in flight, and a rejected part waits for a new leader. */
         HELD,
-        /** What was held is sent again. */
+        /** The held parts are being retried. */
         REPEATED,
         DONE
     }
 
-    /** What was refused, and what the client gets if that is the last word. */
+    /** A part to send, and the response that the client gets if it is never retried. */
     private record Open(ApiMessage part, Optional<ApiMessage> refusal) {}
 
-    /** What a broker was asked and has not answered. */
+    /** A part in flight to a broker. */
     record Flight(int broker, ApiMessage part) {}
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -48,9 +47,9 @@ final class Passage<T> {
     private final List<Flight> flights = new ArrayList<>(1);
     private List<Open> open;
     private long waitsSinceMs = NEVER;
-    private long seenVersion = -1; // of the map by which all flights go where they should
+    private long seenVersion = -1; // the last map version in which all in-flight parts had the right target
     Stage stage = Stage.QUEUED;
-    /** Whether there is news since something was refused, so that it may be asked again. */
+    /** Whether something has changed since a part was rejected, so that a retry may succeed. */
     boolean news;
 
     Passage(T request, Routing routing, short version, ApiMessage body, long sizeBytes, long nowMs) {
@@ -83,15 +82,17 @@ final class Passage<T> {
         return begunMs;
     }
 
-    /** It waits for a leader, or for a request that does. How long so far? */
+    /**
+     * Returns how long the request has waited for a leader or for an earlier request. The first call starts the clock.
+     */
     long waitsMs(long nowMs) {
         waitsSinceMs = waitsSinceMs == NEVER ? nowMs : waitsSinceMs;
         return nowMs - waitsSinceMs;
     }
 
-    // ---- asking
+    // ---- sending
 
-    /** Divides what is open among the brokers that serve it; all of that is on its way from now on. */
+    /** Splits the unsent parts by broker and marks them as in flight. */
     List<Flight> depart(ClusterMap map) {
         for (Open next : open) {
             routing.split(map, version, next.part()).forEach((broker, part) -> flights.add(new Flight(broker, part)));
@@ -102,7 +103,7 @@ final class Passage<T> {
         return List.copyOf(flights);
     }
 
-    /** Takes what became of a part. */
+    /** Records the result of a part. */
     void take(ClusterMap map, ApiMessage part, Sorted answer) {
         int broker = land(part);
         answer.settled().ifPresent(settled::add);
@@ -112,7 +113,7 @@ final class Passage<T> {
         });
     }
 
-    /** Who was asked this part. */
+    /** Returns the broker to which a part was sent. */
     int brokerOf(ApiMessage part) {
         return flights.stream()
                 .filter(one -> one.part() == part)
@@ -129,21 +130,21 @@ final class Passage<T> {
                 return next.broker();
             }
         }
-        throw new IllegalStateException("answered twice, or never asked: " + part);
+        throw new IllegalStateException("duplicate or unexpected response for " + part);
     }
 
     boolean isOnItsWay() {
         return !flights.isEmpty();
     }
 
-    /** Whether something of it is to be asked, for the first time or again. */
+    /** Returns whether any part still has to be sent or retried. */
     boolean isOpen() {
         return !open.isEmpty();
     }
 
-    // ---- its order among others
+    // ---- ordering
 
-    /** Whether something is on its way to a broker that does not serve it now. */
+    /** Returns whether a part is in flight to a broker that no longer serves it. */
     boolean isAstray(ClusterMap map) {
         long now = map.image().version();
         if (seenVersion != now && flights.stream().anyMatch(one -> !routing.servedBy(one.broker(), map, one.part()))) {
@@ -153,24 +154,24 @@ final class Passage<T> {
         return false;
     }
 
-    /** What it has yet to change. */
+    /** Returns the ordering keys of the unsent parts. */
     Set<Subject> toChange(ClusterMap map) {
         Set<Subject> subjects = new HashSet<>();
         open.forEach(one -> subjects.addAll(routing.changed(map, one.part())));
         return subjects;
     }
 
-    /** Whether it may be changing one of these now. */
+    /** Returns whether an in-flight part has one of these keys. */
     boolean isChanging(ClusterMap map, Set<Subject> subjects) {
         return flights.stream().anyMatch(one -> !Collections.disjoint(routing.changed(map, one.part()), subjects));
     }
 
-    /** Whether it is to change one of these, or may be doing so now. */
+    /** Returns whether an unsent or in-flight part has one of these keys. */
     boolean concerns(ClusterMap map, Set<Subject> subjects) {
         return isChanging(map, subjects) || !Collections.disjoint(toChange(map), subjects);
     }
 
-    /** What it has changed, or tried to. */
+    /** Returns the ordering keys of the completed parts, whether or not they succeeded. */
     Set<Subject> hasChanged(ClusterMap map) {
         Set<Subject> subjects = new HashSet<>(routing.changed(map, body));
         subjects.removeAll(toChange(map));
@@ -178,7 +179,7 @@ final class Passage<T> {
         return subjects;
     }
 
-    /** Gives up what would undo the effect of later requests, which have changed {@code overtaken}. */
+    /** Fails the parts that would undo later requests, which have changed the keys in {@code overtaken}. */
     void giveUpWhatIsLate(ClusterMap map, Set<Subject> overtaken) {
         List<Open> left = new ArrayList<>(open.size());
         for (Open one : open) {
@@ -189,9 +190,9 @@ final class Passage<T> {
         open = left;
     }
 
-    // ---- the end
+    // ---- completion
 
-    /** The answer, with refusals for what is open; empty where the client wants none. */
+    /** Returns the merged response, with errors for the unsent parts, or empty if the client expects none. */
     Optional<ApiMessage> answer() {
         List<ApiMessage> answers = new ArrayList<>(settled);
         open.forEach(one -> one.refusal().ifPresent(answers::add));

@@ -24,17 +24,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The connections to other brokers that carry the requests of all clients of one event loop. Requests to a broker arrive in the order in which they
- * were sent. Owned by the event loop; callbacks run on it.
+ * The connections to other brokers that carry the requests of all clients of one event loop. Requests reach each broker
+ * in the order in which they were sent. Owned by the event loop, which also runs the callbacks.
  */
 final class PeerLinks {
     private static final short VERSION = 0;
-    /** No request of a client waits longer; a broker that is gone without a word is noticed by the metadata. */
+    /** Longer than any client request waits. A broker that fails silently is detected through the metadata instead. */
     private static final Duration LONGEST = Duration.ofHours(1);
 
     private static final Duration NOTICE = Duration.ofSeconds(30);
 
-    /** A broker that leaves in good order still answers what it has. */
+    /** The grace period in which a broker that shuts down cleanly can complete its requests. */
     private static final long FAREWELL_MS = 1000;
 
     private final int self;
@@ -46,8 +46,8 @@ final class PeerLinks {
     private long made;
 
     /**
-     * @param self this broker
-     * @param thread number of the event loop
+     * @param self this broker's id
+     * @param thread the number of the event loop
      */
     PeerLinks(int self, int thread, EventLoop loop, ConnectOptions options, Supplier<ClusterImage> metadata) {
         this.self = self;
@@ -57,7 +57,7 @@ final class PeerLinks {
         this.metadata = metadata;
     }
 
-    /** A connection to one incarnation of a broker. What is sent before it stands waits in order. */
+    /** A connection to one incarnation of a broker. Requests queue in order until it is established. */
     private final class Link {
         final long brokerEpoch;
         final ArrayDeque<Runnable> early = new ArrayDeque<>();
@@ -83,14 +83,16 @@ final class PeerLinks {
             }
         }
 
-        /** First of all: what an earlier connection has left there is not served any more. */
+        /**
+         * Sends the first message, which stops the broker from serving requests left over from an earlier connection.
+         */
         private void introduce() {
             long run = metadata.get().broker(self).map(BrokerImage::epoch).orElse(0L);
             ClientLink link = new ClientLink(self, thread, run, ++made);
             var unused = client.sendUnanswered(ReplicationApis.CLIENT_LINK, VERSION, link, NOTICE);
         }
 
-        /** In order, so that what is sent while earlier requests are still on their way to the new connection goes behind them. */
+        /** Runs an action once connected. It queues after earlier actions even while these are being drained. */
         void whenConnected(Runnable action) {
             if ((client == null && !ended) || !early.isEmpty()) {
                 early.add(action);
@@ -112,16 +114,17 @@ final class PeerLinks {
     }
 
     /**
-     * Sends a client's request. The callback gets the response, to be released, or the failure: a {@link NotSentException} when the broker
-     * has not got the request, anything else when that is not known.
+     * Sends a client's request. The callback receives either the response, which it must release, or a failure. A
+     * {@link NotSentException} means that the broker did not receive the request; after any other failure, that is
+     * unknown.
      *
-     * @param wanted whether it is still to be sent once there is a connection
+     * @param wanted checked once connected; the request is not sent if it returns false
      */
     void send(
             int broker, ClientRequest request, BooleanSupplier wanted, BiConsumer<LeasedResponse, Throwable> answered) {
         Optional<Link> link = link(broker);
         if (link.isEmpty()) {
-            answered.accept(null, new NotSentException("broker " + broker + " is not there"));
+            answered.accept(null, new NotSentException("broker " + broker + " is unavailable"));
             return;
         }
         Link to = link.get();
@@ -134,14 +137,15 @@ final class PeerLinks {
                     .sendLeased(ReplicationApis.CLIENT_REQUEST, VERSION, request, LONGEST)
                     .whenComplete((response, failure) -> {
                         if (failure != null && !(failure instanceof IllegalArgumentException)) {
-                            to.close(); // before the client's frame is given back: parts of it may wait to be sent
+                            to.close(); // close before the client's frame is released, because parts of it may
+                            // still be queued
                         }
                         answered.accept(response, failure);
                     });
         });
     }
 
-    /** Tells a broker news of a client, if it is still connected. */
+    /** Sends a notice about a client to a broker, if it is still connected. */
     void tell(int broker, ClientNotice notice) {
         Link link = links.get(broker);
         if (link != null) {
@@ -165,7 +169,7 @@ final class PeerLinks {
         return Optional.ofNullable(links.get(broker));
     }
 
-    /** Ends connections to brokers that no longer serve, or were started anew. */
+    /** Closes the connections to brokers that were fenced, removed or restarted. */
     void onImage(ClusterImage newer) {
         for (Iterator<Map.Entry<Integer, Link>> all = links.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Integer, Link> next = all.next();
@@ -184,7 +188,7 @@ final class PeerLinks {
         links.clear();
     }
 
-    /** A request that did not leave this broker. */
+    /** Signals that a request never left this broker. */
     static final class NotSentException extends IOException {
         private static final long serialVersionUID = 1;
 

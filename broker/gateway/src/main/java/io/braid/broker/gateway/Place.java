@@ -6,9 +6,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Where things are served, and how a broker says that they are served elsewhere. Stateless. */
+/** How the broker for an item is chosen, and which errors mean that the item has moved. Stateless. */
 enum Place {
-    /** Partitions, by their leaders. */
+    /** Routes partitions to their leaders. */
     LEADER(Errors.LEADER_NOT_AVAILABLE, Errors.NOT_LEADER_OR_FOLLOWER) {
         @Override
         int of(ClusterMap map, Row<?> row) {
@@ -19,8 +19,7 @@ enum Place {
         boolean moved(ClusterMap map, Row<?> row, Errors error) {
             boolean behind = error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.UNKNOWN_TOPIC_ID;
             return LEADER_MOVED.contains(error)
-                    || (behind
-                            && map.has(row.name(), row.topicId(), row.partition())); // the broker does not know it yet
+                    || (behind && map.has(row.name(), row.topicId(), row.partition())); // the broker's metadata lags
         }
 
         @Override
@@ -28,7 +27,7 @@ enum Place {
             return map.has(row.name(), row.topicId(), row.partition());
         }
 
-        /** Some requests name a topic, others have its id. */
+        /** Normalizes to the topic id, because some requests identify topics by name and others by id. */
         @Override
         Subject subject(ClusterMap map, Row<?> row) {
             Uuid id = map.topic(row.name(), row.topicId()).map(TopicImage::id).orElse(row.topicId());
@@ -37,7 +36,7 @@ enum Place {
                     : new Subject(this, new Row.Key("", id, row.partition()));
         }
     },
-    /** Groups, by their coordinators. */
+    /** Routes groups to their coordinators. */
     GROUP(Errors.NOT_COORDINATOR, Errors.NOT_COORDINATOR) {
         @Override
         int of(ClusterMap map, Row<?> row) {
@@ -49,7 +48,7 @@ enum Place {
             return COORDINATOR_MOVED.contains(error);
         }
     },
-    /** Transactional ids, by their coordinators. */
+    /** Routes transactional ids to their coordinators. */
     TRANSACTION(Errors.NOT_COORDINATOR, Errors.NOT_COORDINATOR) {
         @Override
         int of(ClusterMap map, Row<?> row) {
@@ -80,28 +79,28 @@ enum Place {
         this.lost = lost;
     }
 
-    /** The broker that serves it, {@link Routing#NOBODY} when none does now. */
+    /** Returns the broker that serves the item, or {@link Routing#NOBODY} if there is none. */
     abstract int of(ClusterMap map, Row<?> row);
 
-    /** Whether an error says that another broker serves it, or will in a moment. */
+    /** Returns whether an error means that another broker serves the item, or soon will. */
     abstract boolean moved(ClusterMap map, Row<?> row, Errors error);
 
-    /** Whether the map has it. */
+    /** Returns whether the item exists in the map. */
     boolean known(ClusterMap map, Row<?> row) {
         return true;
     }
 
-    /** What a request about it changes. */
+    /** Returns the item's ordering key. */
     Subject subject(ClusterMap map, Row<?> row) {
         return new Subject(this, row.key());
     }
 
-    /** What clients are told when none serves it. They try again. */
+    /** Returns the retriable error for an item that no broker serves. */
     Errors nobody() {
         return nobody;
     }
 
-    /** What clients are told when no answer came. They try again. */
+    /** Returns the retriable error for a lost response. */
     Errors lost() {
         return lost;
     }

@@ -15,8 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Produce. A batch is sent again only where that cannot write it twice: shards know the batches of producers with an id, and with acks=1 whoever refuses
- * one has not written it. Others get the error, as clients without a gateway do.
+ * Splits Produce by partition leader. A batch is retried only if that cannot duplicate it: shards deduplicate
+ * idempotent batches, and with acks=1 a rejected batch was not written. In other cases the client receives the error,
+ * as it would without a gateway.
  */
 final class ProduceRouting
         extends SplitRouting<ProduceRequestData, PartitionProduceData, ProduceResponseData, PartitionProduceResponse> {
@@ -31,7 +32,10 @@ final class ProduceRouting
         return true;
     }
 
-    /** Batches of a producer with an id are numbered, and others are not sent again when their answer is lost. */
+    /**
+     * Pipelining is safe: idempotent batches have sequence numbers, and other batches are not retried after a lost
+     * response.
+     */
     @Override
     public boolean followsAtOnce() {
         return true;
@@ -129,7 +133,7 @@ final class ProduceRouting
         return sequence(asked) >= 0;
     }
 
-    /** The batch's first sequence; negative if it has no producer id. */
+    /** Returns the batch's first sequence, or a negative number if it has no producer id. */
     static int sequence(PartitionProduceData asked) {
         if (!(asked.records() instanceof MemoryRecords records) || records.sizeInBytes() < BatchHeader.SIZE) {
             return -1;
@@ -140,13 +144,16 @@ final class ProduceRouting
                 : BatchHeader.baseSequence(batch, batch.position());
     }
 
-    /** A later batch comes too early while the one before it is held; a new leader that does not know the producer says it in another way. */
+    /**
+     * A batch is out of order while its predecessor is held. A new leader that does not know the producer reports this
+     * as NOT_ENOUGH_REPLICAS.
+     */
     @Override
     boolean followsFromEarlier(Errors error) {
         return error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || error == Errors.NOT_ENOUGH_REPLICAS;
     }
 
-    /** Clients know that the batch may have been written all the same. */
+    /** Clients know that the batch may have been written despite this error. */
     @Override
     Errors lost() {
         return Errors.REQUEST_TIMED_OUT;

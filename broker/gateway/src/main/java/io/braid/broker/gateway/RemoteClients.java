@@ -21,11 +21,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Serves clients that are connected to other brokers as if they were connected to this one: each has a connection state, with whatever handlers keep
- * of a client, for as long as its own connection lasts. Thread-safe; the clients of one broker's connection are owned by its event loop.
+ * Serves the clients of other brokers' gateways as if they were connected directly. Each has a connection state,
+ * including whatever handlers store there, for as long as its connection to the gateway lasts. Thread-safe; the clients
+ * of one inter-broker connection are owned by its event loop.
  */
 public final class RemoteClients implements RequestHandler {
-    /** Brokers hear of changes some milliseconds apart; one that hears nothing for longer says what it knows. */
+    /**
+     * The maximum wait for newer metadata, which normally reaches all brokers within milliseconds. After it, this
+     * broker responds from its current image.
+     */
     private static final long BEHIND_MS = 500;
 
     private final int brokerId;
@@ -37,10 +41,11 @@ public final class RemoteClients implements RequestHandler {
     private final Map<ClientLink.Origin, ClientsLink> newest = new ConcurrentHashMap<>();
 
     /**
-     * @param handlers of clients' requests
-     * @param entrance where the requests of clients go in
-     * @param inFlight the cap on requests of clients
-     * @param endFetchWait has a client's fetch answered with what there is; called on the event loop of its state
+     * @param handlers the handlers of client requests
+     * @param entrance receives the client requests
+     * @param inFlight limits the client requests in flight
+     * @param endFetchWait completes a client's waiting fetch with the available data; called on the event loop of
+     *     its state
      */
     public RemoteClients(
             int brokerId,
@@ -69,7 +74,7 @@ public final class RemoteClients implements RequestHandler {
             ClientNotice notice = (ClientNotice) context.body();
             context.replyNothing();
             if (notice.news() == News.GOES_ON) {
-                link.tell(notice, endFetchWait); // requests are refused when they come, and not when it is their turn
+                link.tell(notice, endFetchWait); // not queued, because requests are rejected on arrival
             } else {
                 link.inOrder(() -> true, 0, () -> link.tell(notice, endFetchWait));
             }
@@ -86,7 +91,7 @@ public final class RemoteClients implements RequestHandler {
         return link;
     }
 
-    /** Of several connections of one thread only the newest is served, and only when the others are known to be at their end. */
+    /** Serves only the newest connection of a gateway thread, and only after the earlier one has been drained. */
     private void begin(ClientsLink link, ClientLink id) {
         link.introduce(id);
         ClientsLink[] earlier = new ClientsLink[1];
@@ -106,7 +111,7 @@ public final class RemoteClients implements RequestHandler {
 
     private void take(ClientsLink link, RequestContext context, ClientRequest request) {
         int bytes = context.sizeBytes();
-        boolean reads = request.key() == ApiKeys.FETCH.id; // they have no order among the others
+        boolean reads = request.key() == ApiKeys.FETCH.id; // fetches are not ordered relative to other requests
         if ((!reads && link.refuses(request)) || !inFlight.tryHold(bytes)) {
             context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.refuse(request));
         } else {
@@ -115,7 +120,7 @@ public final class RemoteClients implements RequestHandler {
         }
     }
 
-    /** Whether this broker serves what is asked, or will not learn more from the metadata by which it was asked. */
+    /** Returns whether this broker already serves the request, or has metadata at least as new as the gateway's. */
     private boolean isUpToDate(ClientRequest request) {
         ClusterImage image = metadata.image();
         return image.version() >= request.metadataVersion()
@@ -141,7 +146,7 @@ public final class RemoteClients implements RequestHandler {
                 new Answer(context, () -> inFlight.letGo(bytes))));
     }
 
-    /** Sends back what the client is to get. */
+    /** Sends the result back to the gateway. */
     private record Answer(RequestContext outer, Runnable done) implements ReplySink {
         @Override
         public void reply(RequestContext request, ApiMessage response) {

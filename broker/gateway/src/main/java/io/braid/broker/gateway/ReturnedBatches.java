@@ -11,10 +11,11 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The idempotent batches that a gateway has returned to one client with a retriable error, and that the client has not retried yet.
+ * The idempotent batches that a gateway has returned to one client with a retriable error, and that the client has not
+ * retried yet.
  *
- * <p>A leader that does not know a producer takes the retry of a batch as proof that no earlier batch is outstanding. The gateway therefore must not retry
- * a batch by itself while the client still has to retry an earlier one.
+ * <p>A leader that does not know a producer treats the retry of a batch as proof that no earlier batch is outstanding.
+ * The gateway therefore must not retry a batch itself while the client still has to retry an earlier one.
  *
  * <p>Owned by the connection's event loop.
  */
@@ -25,7 +26,7 @@ final class ReturnedBatches {
     /** The earliest returned sequence of each partition, oldest entry first. Keys are hashes, so that clients cannot make the gateway hold long names. */
     private final Map<Integer, Integer> earliest = new LinkedHashMap<>();
 
-    /** The client has sent a request, which may be the awaited retry. */
+    /** Records a client request, which may be the awaited retry. */
     void onRequest(ProduceRequestData request) {
         if (earliest.isEmpty()) {
             return;
@@ -37,7 +38,7 @@ final class ReturnedBatches {
         }
     }
 
-    /** The client is about to receive a response. */
+    /** Records a response that the client is about to receive. */
     void onResponse(ProduceRequestData request, ProduceResponseData response) {
         Map<Integer, PartitionProduceData> sent = null;
         for (Row<PartitionProduceResponse> row : ROUTING.answered(response)) {
@@ -51,7 +52,7 @@ final class ReturnedBatches {
         }
     }
 
-    /** Whether the client still has to retry a batch that precedes one of these. */
+    /** Returns whether the client still has to retry a batch that precedes one in this part. */
     boolean precede(ProduceRequestData part) {
         return !earliest.isEmpty() && ROUTING.asked(part).stream().anyMatch(this::followsReturned);
     }

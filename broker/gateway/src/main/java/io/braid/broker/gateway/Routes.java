@@ -51,12 +51,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Which requests a gateway takes, and how each is passed on: all of clients and operators but MetadataWatch. Immutable. */
+/**
+ * The APIs that a gateway accepts, and the routing of each. These are all client and operator APIs except
+ * MetadataWatch. Immutable.
+ */
 final class Routes {
     private static final short NONE = Errors.NONE.code();
     private static final short FIRST_OFFSET_FETCH_OF_SEVERAL_GROUPS = 8;
 
-    /** What every broker answers alike, from the metadata or by changing it; and fetches, which have a way of their own. */
+    /**
+     * The APIs that any broker can serve because they only read or change metadata, plus Fetch, which is routed
+     * separately.
+     */
     private static final Set<ApiKeys> ANYWHERE = Set.of(
             ApiKeys.API_VERSIONS,
             ApiKeys.SASL_HANDSHAKE,
@@ -88,7 +94,7 @@ final class Routes {
     private final Map<Short, Routing> routings = new HashMap<>();
     private final Routing offsetsOfGroup;
 
-    /** @param failure what this broker's own handlers answer when all of a request fails */
+    /** @param failure builds this broker's response for a request that fails entirely */
     Routes(KeyRouting.Failure failure) {
         this.failure = failure;
         put(ApiKeys.PRODUCE, new ProduceRouting());
@@ -115,7 +121,7 @@ final class Routes {
                         (map, request) -> ((ShardStatsRequest) request).broker().orElse(map.self()), failure));
     }
 
-    /** Whether clients of a gateway may send requests of this API. */
+    /** Returns whether gateway clients may use this API. */
     boolean has(short key) {
         return ApiKeys.hasId(key)
                 ? routings.containsKey(key) || ANYWHERE.contains(ApiKeys.forId(key))
@@ -124,7 +130,7 @@ final class Routes {
                         || PageApis.CATALOG.api(key).isPresent();
     }
 
-    /** How requests of an API are passed on; empty where this broker answers them all. */
+    /** Returns the routing of an API, or empty if this broker serves it locally. */
     Optional<Routing> of(short key, short version) {
         return key == ApiKeys.OFFSET_FETCH.id && version < FIRST_OFFSET_FETCH_OF_SEVERAL_GROUPS
                 ? Optional.of(offsetsOfGroup)
@@ -140,7 +146,7 @@ final class Routes {
         return new KeyRouting<>(Place.GROUP, id, error, failure, false);
     }
 
-    /** Of two commits the later one has to win. */
+    /** Returns an ordered routing, because the later of two commits must win. */
     private <Q extends ApiMessage, R extends ApiMessage> Routing offsets(
             Function<Q, String> group, Function<R, Short> error) {
         return new KeyRouting<>(Place.GROUP, group, error, failure, true);
@@ -187,7 +193,7 @@ final class Routes {
         put(ApiKeys.END_TXN, transaction(EndTxnRequestData::transactionalId, EndTxnResponseData::errorCode));
     }
 
-    /** Pages of what the metadata has come from any broker. */
+    /** Pages that come from the metadata need no routing, because any broker can serve them. */
     private void ofPages() {
         routings.put(PageApis.GROUP_MEMBERS, group(GroupMembersRequest::group, Routes::errorOf));
         routings.put(PageApis.GROUP_PARTITIONS, group(GroupPartitionsRequest::group, Routes::errorOf));
@@ -204,9 +210,9 @@ final class Routes {
         return page.error().code();
     }
 
-    // ---- what all brokers have
+    // ---- merging the responses of all brokers
 
-    /** One that has just moved may be told by two brokers. */
+    /** Deduplicates, because two brokers may report a group that has just moved. */
     private static ListGroupsResponseData joinGroups(List<ListGroupsResponseData> answers) {
         Map<String, ListGroupsResponseData.ListedGroup> groups = new LinkedHashMap<>();
         answers.forEach(answer -> answer.groups().forEach(group -> groups.put(group.groupId(), group)));
@@ -222,7 +228,7 @@ final class Routes {
                 .setTransactionStates(List.copyOf(transactions.values()));
     }
 
-    /** Brokers may call their directories alike. */
+    /** Prefixes each directory with its broker's id, because brokers may use the same paths. */
     private static void signLogDirs(int broker, DescribeLogDirsResponseData answer) {
         answer.results().forEach(directory -> directory.setLogDir(broker + ":" + directory.logDir()));
     }
@@ -234,7 +240,7 @@ final class Routes {
                         .toList());
     }
 
-    // ---- where errors are that concern a whole request
+    // ---- extracting request-level errors
 
     private static short errorOfCommit(OffsetCommitResponseData response) {
         return response.topics().stream()
@@ -260,14 +266,16 @@ final class Routes {
                 .orElse(response.errorCode());
     }
 
-    /** Requests of several ids are not for clients. */
+    /** Clients never batch several transactional ids. */
     private static String idOf(AddPartitionsToTxnRequestData request) {
         return request.transactions().isEmpty()
                 ? request.v3AndBelowTransactionalId()
                 : request.transactions().iterator().next().transactionalId();
     }
 
-    /** The broker whose settings a request is about; those of topics, groups and all brokers are the same everywhere. */
+    /**
+     * Returns the broker whose configs a request addresses. Any broker can serve topic, group and cluster-wide configs.
+     */
     private static int configured(ClusterMap map, ApiMessage request) {
         if (request instanceof DescribeConfigsRequestData describe) {
             return describe.resources().stream()

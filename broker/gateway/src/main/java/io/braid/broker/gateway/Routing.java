@@ -8,20 +8,20 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * How the requests of one API are passed on: who gets which part, and what becomes of the answers. It decides from what it is given, and changes
- * nothing but answers. Stateless.
+ * The forwarding rules of one API: which broker receives each part, and how responses are retried and merged. Depends
+ * only on its arguments, and modifies only responses. Stateless.
  */
 interface Routing {
 
-    /** In place of a broker: none can serve the part now. */
+    /** The broker id for a part that no broker can currently serve. */
     int NOBODY = -1;
 
     /**
-     * An answer, sorted.
+     * A response, split into a final and a retriable portion.
      *
-     * @param settled what the client may see
-     * @param again what should be asked again, because it had no effect where it was asked, or none that a repetition could double
-     * @param refusal what the client gets for {@code again} if that is never done
+     * @param settled the portion that the client may receive
+     * @param again the part to retry, because it had no effect or a retry cannot duplicate its effect
+     * @param refusal the response that the client receives for {@code again} if it is never retried
      */
     record Sorted(Optional<ApiMessage> settled, Optional<ApiMessage> again, Optional<ApiMessage> refusal) {
         static Sorted settled(ApiMessage answer) {
@@ -33,61 +33,64 @@ interface Routing {
         }
     }
 
-    /** The parts of a request by the brokers that serve them, {@link #NOBODY} included. */
+    /** Splits a request by serving broker, which may be {@link #NOBODY}. */
     Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request);
 
-    /** Whether a broker serves all that a part is about, as far as the map knows. */
+    /** Returns whether a broker serves every item of a part, according to the map. */
     default boolean servedBy(int broker, ClusterMap map, ApiMessage part) {
         return true;
     }
 
     /**
-     * What a part changes: of two requests that change the same, the later one must not take effect first. Empty where brokers see to that themselves,
-     * or where it does not matter.
+     * Returns the ordering keys of a part. Requests that share a key must take effect in order. Empty if brokers
+     * enforce the order themselves or it does not matter.
      */
     default Set<Subject> changed(ClusterMap map, ApiMessage part) {
         return Set.of();
     }
 
     /**
-     * Whether a request may follow another one that changes the same before that is answered. If the answers to both are lost and both are sent again,
-     * brokers have to notice.
+     * Returns whether a request may be sent before an earlier one with the same key has completed. This requires that
+     * brokers detect the retries if both responses are lost.
      */
     default boolean followsAtOnce() {
         return true;
     }
 
     /**
-     * A part that is to be asked again, though later requests have changed {@code overtaken}: what would undo their effect, and no broker would
-     * notice, is settled.
+     * Classifies a part that needs a retry although later requests have changed {@code overtaken}. Items that would
+     * undo these changes undetected are failed instead.
      */
     default Sorted late(ClusterMap map, short version, ApiMessage part, Set<Subject> overtaken) {
         return new Sorted(Optional.empty(), Optional.of(part), Optional.empty());
     }
 
-    /** The answer to a part that nobody can serve. */
+    /** Returns the response for a part that no broker can serve. */
     ApiMessage unserved(short version, ApiMessage part);
 
-    /** A part that no broker has looked at. */
+    /** Classifies a part that no broker has processed. */
     default Sorted unsent(short version, ApiMessage part) {
         return Sorted.refused(part, unserved(version, part));
     }
 
-    /** An answer with the broker's id where clients would take what it says for that of another one; it may be changed. */
+    /**
+     * Adds the broker's id to a response that clients might otherwise attribute to another broker. May modify the
+     * response.
+     */
     default ApiMessage from(int broker, ApiMessage answer) {
         return answer;
     }
 
     /**
-     * Sorts what a broker answered to a part.
+     * Classifies a broker's response to a part.
      *
-     * @param early whether an earlier request that changes the same is not done yet, which may be why this one was refused
+     * @param early whether an earlier request with the same key is unfinished, which may have caused a rejection
      */
     Sorted sort(ClusterMap map, short version, ApiMessage part, ApiMessage answer, BooleanSupplier early);
 
-    /** A part that was sent and whose answer will not come: whether it had an effect is not known. */
+    /** Classifies a part whose response was lost, so that its effect is unknown. */
     Sorted lost(ClusterMap map, short version, ApiMessage part);
 
-    /** One answer of several, which it may use up. */
+    /** Merges responses, which it may modify. */
     ApiMessage join(short version, List<ApiMessage> answers);
 }

@@ -3,10 +3,10 @@ package io.braid.broker.gateway;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a message says of one thing that has a place of its own: a partition, a group, a transactional id.
+ * The part of a message for one partition, group or transactional id.
  *
- * @param name of the topic, which may be missing where its id is given; or of the group or transactional id
- * @param partition 0 for what is no partition
+ * @param name the topic name, which may be empty if the id is set, or the group id or transactional id
+ * @param partition 0 if the item is not a partition
  */
 record Row<T>(String name, Uuid topicId, int partition, T data) {
     static <T> Row<T> of(String topic, int partition, T data) {
@@ -17,7 +17,7 @@ record Row<T>(String name, Uuid topicId, int partition, T data) {
         return new Row<>(name, Uuid.ZERO_UUID, 0, data);
     }
 
-    /** The same thing in another message. */
+    /** Returns the same item with data from another message. */
     <U> Row<U> with(U other) {
         return new Row<>(name, topicId, partition, other);
     }
@@ -26,6 +26,6 @@ record Row<T>(String name, Uuid topicId, int partition, T data) {
         return new Key(name, topicId, partition);
     }
 
-    /** What it is about. */
+    /** Identifies an item. */
     record Key(String name, Uuid topicId, int partition) {}
 }

@@ -15,24 +15,24 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * What became of a part of a client's request.
+ * The result of forwarding one part of a client's request.
  *
- * @param result what is known of it
- * @param answer present if {@link Result#ANSWERED}; records in it are owned by whoever gets it
- * @param muteMs how long the client's next requests have to wait
- * @param reason why its connection has to end
- * @param refusal what the broker has to be told before it takes another request, 0 for nothing
+ * @param result the kind of result
+ * @param answer present for {@link Result#ANSWERED}; the receiver owns its records
+ * @param muteMs the time that the client's next requests must wait
+ * @param reason why the client's connection must close
+ * @param refusal the rejection to acknowledge before the broker accepts another request, or 0
  */
 record Served(Result result, Optional<ApiMessage> answer, int muteMs, String reason, long refusal) {
     enum Result {
         ANSWERED,
-        /** Done, and there is no answer to it. */
+        /** The part was processed and has no response. */
         SILENT,
-        /** The client's connection has to end. */
+        /** The client's connection must close. */
         CLOSED,
-        /** It was not looked at. */
+        /** The part was not processed. */
         UNSENT,
-        /** It may have had an effect. */
+        /** The response was lost; the part may have taken effect. */
         LOST
     }
 
@@ -48,7 +48,7 @@ record Served(Result result, Optional<ApiMessage> answer, int muteMs, String rea
         return new Served(Result.CLOSED, Optional.empty(), 0, reason, 0);
     }
 
-    /** What another broker has answered. */
+    /** Converts another broker's response. */
     static Served of(LeasedResponse leased) {
         ClientResponse response = (ClientResponse) leased.body();
         switch (response.outcome()) {
@@ -57,7 +57,7 @@ record Served(Result result, Optional<ApiMessage> answer, int muteMs, String rea
                 if (answer instanceof FetchResponseData fetched) {
                     own(fetched, leased);
                 } else {
-                    leased.release(); // only records are views of the frame
+                    leased.release(); // only fetched records reference the frame
                 }
                 return answered(answer, response.muteMs());
             }
@@ -76,7 +76,7 @@ record Served(Result result, Optional<ApiMessage> answer, int muteMs, String rea
         }
     }
 
-    /** Gives the frame back when the last records in it are sent or dropped. */
+    /** Releases the frame once all its records have been sent or dropped. */
     private static void own(FetchResponseData fetched, LeasedResponse frame) {
         List<PartitionData> full = new ArrayList<>();
         for (FetchableTopicResponse topic : fetched.responses()) {

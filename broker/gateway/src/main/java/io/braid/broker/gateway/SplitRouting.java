@@ -14,12 +14,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Requests about several partitions, groups or transactional ids: each one's part goes where it is served. Stateless.
+ * Splits a request about several partitions, groups or transactional ids by serving broker. Stateless.
  *
- * @param <Q> the request
- * @param <P> what it says of one of them
- * @param <R> the response
- * @param <S> what that says of one of them
+ * @param <Q> the request type
+ * @param <P> the type of a request item
+ * @param <R> the response type
+ * @param <S> the type of a response item
  */
 abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> implements Routing {
     private final Place place;
@@ -30,7 +30,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
 
     abstract List<Row<P>> asked(Q request);
 
-    /** A request for some rows of another one. */
+    /** Builds a request for some items of {@code whole}. */
     abstract Q request(ClusterMap map, Q whole, List<Row<P>> rows);
 
     abstract List<Row<S>> answered(R response);
@@ -38,9 +38,9 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     abstract Errors error(S answered);
 
     /**
-     * A response without hints to other brokers.
+     * Builds a response without leader hints.
      *
-     * @param throttleMs longest of those in the answers that it is made of
+     * @param throttleMs the longest throttle time of the merged responses
      */
     abstract R response(int throttleMs, List<Row<S>> rows);
 
@@ -48,17 +48,20 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
 
     abstract S failed(Row<P> asked, Errors error);
 
-    /** Whether a row may be asked again after {@code error}; {@link Errors#NETWORK_EXCEPTION} stands for no answer. */
+    /**
+     * Returns whether an item may be retried after {@code error}. {@link Errors#NETWORK_EXCEPTION} represents a lost
+     * response.
+     */
     boolean repeatable(Q request, P asked, Errors error) {
         return true;
     }
 
-    /** Whether an error may come from an earlier request that is not done yet. */
+    /** Returns whether an unfinished earlier request may cause this error. */
     boolean followsFromEarlier(Errors error) {
         return false;
     }
 
-    /** Whether the request changes what it is about. */
+    /** Returns whether the request modifies its items. */
     boolean writes() {
         return false;
     }
@@ -68,18 +71,18 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return !writes();
     }
 
-    /** Whether a broker notices that a row comes after what the client asked later. */
+    /** Returns whether a broker can detect that an item arrives after a later request of the client. */
     boolean recognisedWhenLate(P asked) {
         return false;
     }
 
-    /** What a client gets when no answer came and the request is not repeated. */
+    /** Returns the client's error if the response was lost and the request is not retried. */
     Errors lost() {
         return place.lost();
     }
 
     @Override
-    @SuppressWarnings("unchecked") // a routing gets messages of its API only
+    @SuppressWarnings("unchecked") // a routing receives only messages of its API
     public final Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
         Q whole = (Q) request;
         Map<Integer, List<Row<P>>> byBroker = new LinkedHashMap<>();
@@ -96,7 +99,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return parts;
     }
 
-    /** Whether {@link #request} changes what it passes on. */
+    /** Returns whether {@link #request} modifies the items that it forwards. */
     boolean rewrites() {
         return false;
     }
@@ -131,7 +134,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return allFailed(part, place.nobody());
     }
 
-    /** A response with the same error for every row. */
+    /** Returns a response with the same error for every item. */
     @SuppressWarnings("unchecked")
     final R allFailed(ApiMessage part, Errors error) {
         return response(
@@ -149,7 +152,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         if (rows.stream().allMatch(row -> error(row.data()) == Errors.NONE)) {
             return Sorted.settled(answer);
         }
-        // The supplier scans the whole request, so it is called once and not for each row.
+        // The supplier scans the entire request, so it is called once rather than per item.
         boolean isEarly = rows.stream().anyMatch(row -> followsFromEarlier(error(row.data()))) && early.getAsBoolean();
         Map<Row.Key, Row<P>> asked = null;
         List<Row<P>> again = new ArrayList<>();
@@ -191,7 +194,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
                 map, request, row -> repeatable(request, row.data(), Errors.NETWORK_EXCEPTION), place.lost(), lost());
     }
 
-    /** A part of which some rows are asked again, and others not. */
+    /** Splits a part into the items to retry and the items to fail. */
     private Sorted divide(ClusterMap map, Q part, Predicate<Row<P>> repeated, Errors refusal, Errors end) {
         List<Row<P>> again = new ArrayList<>();
         List<Row<P>> given = new ArrayList<>();

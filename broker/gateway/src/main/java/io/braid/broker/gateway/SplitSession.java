@@ -21,19 +21,20 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a client of a gateway fetches (KIP-227): towards the client one session, or none; with each leader a session for what it leads. Leaders are
- * told only what has changed, so that a fetch costs what has data.
+ * The fetch session (KIP-227) of a gateway client. The client has at most one session, and the gateway keeps a session
+ * with each leader for its partitions. Leaders receive only changes, so the cost of a fetch depends on the partitions
+ * with data.
  *
- * <p>Knows no clock and no network. Owned by the connection's event loop.
+ * <p>Has no clock or network dependencies. Owned by the connection's event loop.
  */
 final class SplitSession {
-    /** Id of a client's request that has no session. */
+    /** The session id of a sessionless request. */
     static final int NONE = 0;
 
     private static final int FIRST_EPOCH = 0;
     private static final int NO_SESSION = -1;
 
-    /** Another broker leads, or will in a moment. */
+    /** The errors that mean that another broker leads the partition, or soon will. */
     private static final Set<Errors> MOVED = Set.of(
             Errors.NOT_LEADER_OR_FOLLOWER,
             Errors.LEADER_NOT_AVAILABLE,
@@ -45,7 +46,7 @@ final class SplitSession {
     private static final Set<Errors> SESSION_LOST = Set.of(
             Errors.FETCH_SESSION_ID_NOT_FOUND, Errors.INVALID_FETCH_SESSION_EPOCH, Errors.FETCH_SESSION_TOPIC_ID_ERROR);
 
-    /** A partition; of name and id of the topic one is missing. */
+    /** A partition, identified by either topic name or topic id. */
     private record Key(String topic, Uuid topicId, int partition) {}
 
     private static final class Row {
@@ -57,7 +58,7 @@ final class SplitSession {
 
     /** A session with one leader. */
     private static final class Leg {
-        int id; // in a session's first request: that of the one before, which ends
+        int id; // in a session's first request, the id of the previous session, which the leader then closes
         int epoch = FIRST_EPOCH;
         final Set<Key> changed = new LinkedHashSet<>();
         final Set<Key> forgotten = new LinkedHashSet<>();
@@ -81,7 +82,7 @@ final class SplitSession {
     private long mapVersion = -1;
     private long heapBytes;
 
-    // Of the answer that is being put together.
+    // State of the response being built.
     private final Map<Key, PartitionData> found = new LinkedHashMap<>();
     private boolean refused;
     private Errors error = Errors.NONE;
@@ -89,15 +90,18 @@ final class SplitSession {
     private int throttleMs;
 
     /**
-     * @param id towards the client, {@link #NONE} for a single request
-     * @param byTopicId whether the client names topics by their ids
+     * @param id the id that the client sees, or {@link #NONE} for a sessionless request
+     * @param byTopicId whether the client identifies topics by id
      */
     SplitSession(int id, boolean byTopicId) {
         this.id = id;
         this.byTopicId = byTopicId;
     }
 
-    /** A session in place of another one of the client, whose sessions with leaders end when they are asked again. */
+    /**
+     * Creates a session that replaces {@code before}, whose leader sessions are closed by the next request to each
+     * leader.
+     */
     SplitSession(int id, boolean byTopicId, SplitSession before) {
         this(id, byTopicId);
         before.legs.forEach((broker, leg) -> legs.put(broker, new Leg(leg.id)));
@@ -111,7 +115,7 @@ final class SplitSession {
         return byTopicId;
     }
 
-    /** The estimated heap of its partitions. */
+    /** Returns the estimated heap of the session's partitions. */
     long heapBytes() {
         return heapBytes;
     }
@@ -121,7 +125,7 @@ final class SplitSession {
         return new SplitSession(NONE, byTopicId, this);
     }
 
-    /** The epoch that the client's next request must have. */
+    /** Returns the epoch that the client's next request must have. */
     int nextEpoch() {
         return nextEpoch;
     }
@@ -130,7 +134,7 @@ final class SplitSession {
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
     }
 
-    /** Takes what a request names and forgets, and begins a new answer. */
+    /** Applies a request's added and forgotten partitions, and starts a new response. */
     void update(FetchRequestData request) {
         found.clear();
         refused = false;
@@ -146,7 +150,7 @@ final class SplitSession {
                 }
                 row.asked = partition;
                 if (row.leader == Routing.NOBODY) {
-                    mapVersion = -1; // has to be looked up
+                    mapVersion = -1; // forces a leader lookup
                 } else {
                     legs.get(row.leader).changed.add(key);
                 }
@@ -178,9 +182,9 @@ final class SplitSession {
         row.leader = Routing.NOBODY;
     }
 
-    // ---- asking
+    // ---- requests
 
-    /** What each leader is to be asked now. Partitions without a leader wait for one. */
+    /** Returns the next request for each leader. Partitions without a leader are skipped until they have one. */
     Map<Integer, FetchRequestData> parts(ClusterMap map, FetchRequestData request, int maxWaitMs) {
         if (mapVersion != map.image().version()) {
             mapVersion = map.image().version();
@@ -265,9 +269,9 @@ final class SplitSession {
         return new ArrayList<>(topics.values());
     }
 
-    // ---- answers
+    // ---- responses
 
-    /** Takes what a leader answered, with the records in it. */
+    /** Processes a leader's response and takes ownership of its records. */
     void onAnswer(ClusterMap map, int broker, FetchResponseData answer) {
         Errors whole = Errors.forCode(answer.errorCode());
         throttleMs = Math.max(throttleMs, answer.throttleTimeMs());
@@ -323,7 +327,7 @@ final class SplitSession {
         }
     }
 
-    /** No answer will come: the leader, or the session with it, is gone. */
+    /** Resets the session with a leader after the leader or the session was lost. */
     void onLost(int broker) {
         Leg leg = legs.get(broker);
         if (leg != null) {
@@ -332,25 +336,25 @@ final class SplitSession {
         }
     }
 
-    /** Whether there is something that the client waits for. */
+    /** Returns whether there is data or an error that should end the client's wait. */
     boolean hasNews() {
         return news;
     }
 
-    /** Whether something has to be asked again, though the map may be right. */
+    /** Returns whether a partition needs a retry even if the map is current. */
     boolean hasRefusals() {
         return refused;
     }
 
-    /** Whether there are partitions without a leader. */
+    /** Returns whether any partition has no leader. */
     boolean lacksLeaders() {
         return legs.values().stream().mapToInt(leg -> leg.rows).sum() < rows.size();
     }
 
     /**
-     * The answer to the client; what no leader has answered looks as if there were nothing new.
+     * Builds the client's response. A partition whose leader has not responded appears to have no new data.
      *
-     * @param all whether it names every partition
+     * @param all whether to list every partition
      */
     FetchResponseData answer(boolean all) {
         FetchResponseData answer = new FetchResponseData()

@@ -1,4 +1,7 @@
 package io.braid.broker.gateway;
 
-/** Something whose changes take effect in the order in which a client asks for them: a partition, a group's offsets, a transactional id. */
+/**
+ * A partition, a group's offsets or a transactional id. Changes with the same key must take effect in the client's
+ * order.
+ */
 record Subject(Place place, Row.Key key) {}

@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** WriteTxnMarkers, by which operators end a transaction that hangs. A row is a partition and a producer, whose id stands in place of the topic's. */
+/**
+ * Splits WriteTxnMarkers, with which operators end a hanging transaction. An item is a partition and a producer; the
+ * producer id is stored in the topic id field.
+ */
 final class WriteTxnMarkersRouting
         extends SplitRouting<
                 WriteTxnMarkersRequestData,
@@ -88,7 +91,7 @@ final class WriteTxnMarkersRouting
 
     @Override
     int throttleMs(WriteTxnMarkersResponseData response) {
-        return 0; // it has none
+        return 0; // the response has no throttle time
     }
 
     @Override
@@ -98,7 +101,7 @@ final class WriteTxnMarkersRouting
                 .setErrorCode(error.code());
     }
 
-    /** Whoever does not know whether the transaction was ended looks first. */
+    /** A lost response is not retried; the operator must first check whether the transaction has ended. */
     @Override
     boolean repeatable(WriteTxnMarkersRequestData request, WritableTxnMarker asked, Errors error) {
         return error != Errors.NETWORK_EXCEPTION;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class JoinedPagesTest {
     private static final int PAGE = 4;
 
-    /** A page of one broker: its end may be an id that is not there. */
+    /** Returns one broker's page, whose cursor may be an id that does not exist. */
     private static GroupsPageResponse page(NavigableSet<String> ids, String after) {
         List<Group> groups = ids.tailSet(after, false).stream()
                 .limit(PAGE)
@@ -34,7 +34,7 @@ class JoinedPagesTest {
     }
 
     @Test
-    void allPagesTogetherHaveEachGroupOnceAndInOrder() {
+    void mergedPagesListEachGroupOnceInOrder() {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             List<TreeSet<String>> brokers = List.of(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
@@ -42,7 +42,7 @@ class JoinedPagesTest {
             for (int i = random.nextInt(40); i > 0; i--) {
                 String id = "g" + random.nextInt(100);
                 all.add(id);
-                brokers.get(random.nextInt(3)).add(id); // one may be at two brokers
+                brokers.get(random.nextInt(3)).add(id); // two brokers may report the same id
             }
             List<String> told = new ArrayList<>();
             String after = "";
@@ -58,7 +58,7 @@ class JoinedPagesTest {
     }
 
     @Test
-    void aPageIsNoLargerForHavingMoreBrokers() {
+    void pageSizeIsIndependentOfBrokerCount() {
         List<GroupsPageResponse> answers = IntStream.range(0, 3)
                 .mapToObj(broker -> new GroupsPageResponse(
                         IntStream.range(0, JoinedPages.LARGEST / 2)
@@ -72,7 +72,7 @@ class JoinedPagesTest {
     }
 
     @Test
-    void transactionsOfAllCoordinatorsAreInOneList() {
+    void transactionsOfAllCoordinatorsAreMerged() {
         ListPageResponse joined =
                 JoinedPages.transactions(List.of(transactions("", "b", "d"), transactions("c", "a", "c")));
         assertThat(((ListTransactionsResponseData) joined.answer()).transactionStates())
@@ -90,7 +90,7 @@ class JoinedPagesTest {
     }
 
     @Test
-    void topicsAreCountedOnceAndWhatIsStoredIsAdded() {
+    void topicsAreCountedOnceAndStorageIsSummed() {
         TopicPlace next = new TopicPlace("c", 5);
         TopicSumsResponse joined = JoinedPages.sums(List.of(
                 new TopicSumsResponse(
@@ -103,7 +103,7 @@ class JoinedPagesTest {
     }
 
     @Test
-    void brokersThatLookedAtDifferentTopicsAreAskedAgain() {
+    void differentTopicRangesCauseRetriableError() {
         TopicSumsResponse joined = JoinedPages.sums(List.of(
                 new TopicSumsResponse(List.of(), new TopicPlace("c", 5)),
                 new TopicSumsResponse(List.of(), TopicPlace.START)));

@@ -34,8 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random requests of one connection through a gateway, while leaders change, connections break and brokers are full: whatever happens, changes of the
- * same partition, group or transactional id take effect in the order in which they were asked for, and none twice.
+ * Sends random requests of one connection through a gateway while leaders change, connections break and brokers run out
+ * of memory. Changes to the same partition, group or transactional id must take effect in request order, and at most
+ * once.
  */
 class LaneModelTest {
     private static final int SEEDS = 250;
@@ -43,7 +44,7 @@ class LaneModelTest {
     private static final int IN_FLIGHT = 5;
     private static final short VERSION = 9;
 
-    /** What a connection sends. */
+    /** The kinds of client workload. */
     enum Client {
         IDEMPOTENT(true, -1),
         ACKS_ALL(false, -1),
@@ -60,7 +61,7 @@ class LaneModelTest {
 
     @ParameterizedTest
     @EnumSource
-    void changesKeepTheirOrderAndAreMadeOnce(Client client) {
+    void changesKeepTheirOrderAndApplyOnce(Client client) {
         for (int seed = 0; seed < SEEDS; seed++) {
             new Run(client, seed, 1_000_000).check();
         }
@@ -68,16 +69,16 @@ class LaneModelTest {
 
     @ParameterizedTest
     @EnumSource
-    void thisHoldsToo_whereRequestsAreGivenUp(Client client) {
+    void orderHoldsWhenHeldRequestsTimeOut(Client client) {
         for (int seed = 0; seed < SEEDS; seed++) {
             new Run(client, seed, 30).check();
         }
     }
 
-    /** What is repeated goes to the old leader too, which may lead again or never have ceased to. */
+    /** Plants a bug that also sends retries to the old leader, which may still lead or lead again. */
     @ParameterizedTest
     @EnumSource(names = "IDEMPOTENT", mode = EnumSource.Mode.EXCLUDE)
-    void aHeldRequestThatIsSentTwiceIsCaught(Client client) {
+    void modelDetectsHeldRequestSentTwice(Client client) {
         int caught = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Run run = new Run(client, seed, 1_000_000);
@@ -139,7 +140,7 @@ class LaneModelTest {
             brokers.contents().forEach(this::checkOrder);
             if (patient && client.idempotent) {
                 answers.forEach((request, errors) -> assertThat(errors.values())
-                        .as(name + ": answer to " + request)
+                        .as(name + ": response to " + request)
                         .containsOnly(Errors.NONE));
             }
         }
@@ -148,7 +149,7 @@ class LaneModelTest {
             List<Integer> order = new ArrayList<>();
             for (int stamp : changes) {
                 boolean repeated = !order.isEmpty() && order.get(order.size() - 1) == stamp;
-                if (!repeated || subject.place() == Place.LEADER) { // a commit that is repeated at once changes nothing
+                if (!repeated || subject.place() == Place.LEADER) { // an immediately repeated commit is idempotent
                     order.add(stamp);
                 }
             }
@@ -156,7 +157,7 @@ class LaneModelTest {
             if (!client.idempotent && subject.place() == Place.LEADER) {
                 int partition = subject.key().partition();
                 assertThat(changes)
-                        .as(name + ": refused, and written to " + subject)
+                        .as(name + ": rejected but written to " + subject)
                         .noneMatch(stamp -> answers.get(stamp).get(partition) == Errors.LEADER_NOT_AVAILABLE);
             }
         }
@@ -244,7 +245,7 @@ class LaneModelTest {
         @Override
         public void answer(Integer request, Optional<ApiMessage> answer) {
             assertThat(answers.put(request, errors(answer.orElseThrow())))
-                    .as(name + ": second answer to " + request)
+                    .as(name + ": second response to " + request)
                     .isNull();
         }
 

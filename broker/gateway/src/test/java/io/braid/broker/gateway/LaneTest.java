@@ -32,7 +32,7 @@ class LaneTest {
     private final Lane<String> lane = new Lane<>(shell, HOLD_MS);
     private long nowMs;
 
-    /** A part on its way to a broker. */
+    /** A part in flight to a broker. */
     private record Sent(Passage<String> passage, int broker, ProduceRequestData part) {
         @Override
         public String toString() {
@@ -66,7 +66,7 @@ class LaneTest {
                     given -> ((ProduceResponseData) given).responses().forEach(topic -> topic.partitionResponses()
                             .forEach(p -> errors.put(p.index(), Errors.forCode(p.errorCode())))));
             assertThat(answers.put(request, errors.toString()))
-                    .as("second answer")
+                    .as("second response")
                     .isNull();
         }
 
@@ -89,7 +89,7 @@ class LaneTest {
             held -= bytes;
         }
 
-        /** What was sent since the last call. */
+        /** Returns the parts sent since the last call. */
         List<Sent> take() {
             List<Sent> taken = List.copyOf(sent);
             sent.clear();
@@ -117,7 +117,7 @@ class LaneTest {
         produce(name, true, -1, partitions);
     }
 
-    /** The broker answers all partitions of a part alike. */
+    /** Responds with the same error for all partitions of a part. */
     private void answer(Sent sent, Errors error) {
         TopicProduceResponse topic = new TopicProduceResponse().setName(MovingCluster.TOPIC);
         sent.part().topicData().forEach(t -> t.partitionData().forEach(p -> topic.partitionResponses()
@@ -132,7 +132,7 @@ class LaneTest {
     }
 
     @Test
-    void aRequestIsSplitByLeadersAndAnsweredAsOne() {
+    void requestIsSplitByLeaderAndResponsesAreMerged() {
         produce("a", 0, 1, 2);
         produce("b", 1);
         assertThat(sent()).containsExactly("a[0]@1", "a[1]@2", "a[2]@3", "b[1]@2");
@@ -147,7 +147,7 @@ class LaneTest {
     }
 
     @Test
-    void whatWasRefusedIsAskedAgainAtTheNewLeaderBeforeWhatCameLater() {
+    void rejectedPartIsRetriedAtNewLeaderBeforeLaterRequests() {
         produce("a", 0, 1);
         List<Sent> first = shell.take();
         answer(first.get(0), Errors.NONE);
@@ -171,7 +171,7 @@ class LaneTest {
     }
 
     @Test
-    void aBatchThatCameTooEarlyIsWrittenBehindTheOneBeforeIt() {
+    void outOfOrderBatchIsRetriedAfterItsPredecessor() {
         produce("a", 1);
         produce("b", 1);
         List<Sent> sent = shell.take();
@@ -185,12 +185,12 @@ class LaneTest {
         assertThat(sent()).containsExactly("b[1]@2");
         answer(shell.take().get(0), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(shell.answers)
-                .as("now it is the client's fault")
+                .as("no earlier request explains the error now")
                 .containsEntry("b", "{1=OUT_OF_ORDER_SEQUENCE_NUMBER}");
     }
 
     @Test
-    void withoutALeaderARequestWaitsUntilItsTimeIsOver() {
+    void requestWithoutLeaderIsHeldUntilTimeout() {
         cluster.lead(1, ShardImage.NO_LEADER);
         produce("a", 0, 1);
         assertThat(sent()).containsExactly("a[0]@1");
@@ -206,7 +206,7 @@ class LaneTest {
     }
 
     @Test
-    void whatFindsNoRoomIsRefusedAtOnce() {
+    void requestIsRejectedImmediatelyWhenHoldLimitIsReached() {
         shell.room = 150;
         produce("a", 1);
         produce("b", 1);
@@ -222,12 +222,12 @@ class LaneTest {
         "true, 1, NOT_LEADER_OR_FOLLOWER, true",
         "false, 1, NOT_LEADER_OR_FOLLOWER, true",
         "false, -1, NOT_LEADER_OR_FOLLOWER, false", // it may have been appended, and the new leader may have it
-        "false, -1, UNKNOWN_TOPIC_OR_PARTITION, true", // that broker has yet to hear of the topic
+        "false, -1, UNKNOWN_TOPIC_OR_PARTITION, true", // that broker does not know the topic yet
         "true, -1, NOT_ENOUGH_REPLICAS, false",
         "true, -1, INVALID_RECORD, false",
         "true, -1, OUT_OF_ORDER_SEQUENCE_NUMBER, false",
     })
-    void aBatchIsSentAgainOnlyWhereThatCannotWriteItTwice(boolean idempotent, int acks, Errors error, boolean again) {
+    void batchIsRetriedOnlyIfItCannotBeDuplicated(boolean idempotent, int acks, Errors error, boolean again) {
         produce("a", idempotent, acks, 1);
         answer(shell.take().get(0), error);
         assertThat(shell.answers).hasSize(again ? 0 : 1);
@@ -237,7 +237,7 @@ class LaneTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "false, false"})
-    void withoutAnAnswerOnlyAnIdempotentBatchIsSentAgain(boolean idempotent, boolean again) {
+    void onlyIdempotentBatchIsRetriedAfterLostResponse(boolean idempotent, boolean again) {
         produce("a", idempotent, 1, 1);
         Sent sent = shell.take().get(0);
         lane.onLost(sent.passage(), sent.part(), nowMs);
@@ -247,7 +247,7 @@ class LaneTest {
     }
 
     @Test
-    void whatDidNotLeaveIsSentAgainWhateverItIs() {
+    void unsentBatchIsAlwaysRetried() {
         produce("a", false, -1, 1);
         Sent sent = shell.take().get(0);
         lane.onUnsent(sent.passage(), sent.part(), nowMs);
@@ -256,7 +256,7 @@ class LaneTest {
     }
 
     @Test
-    void aClientThatIsGoneLeavesNothingBehind() {
+    void disconnectReleasesHeldRequests() {
         produce("a", 1);
         produce("b", 2);
         List<Sent> sent = shell.take();

@@ -14,15 +14,15 @@ import java.util.function.IntConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Brokers 1 to 3 as a gateway in broker 1 meets them, as far as order matters. Logs lose what was not committed when their leaders change; brokers hear
- * of that late, and former leaders go on until they do; connections break with requests and answers on them, and requests that were left may still be
- * served until a new connection stands.
+ * Models the ordering behavior of brokers 1 to 3 as seen by a gateway on broker 1. Logs lose uncommitted records when
+ * leaders change. Brokers learn of changes late, and former leaders keep serving until they do. Connections break with
+ * messages in flight, and leftover requests may still be served until a new connection is established.
  */
 final class ModelBrokers {
-    /** A request to change something; {@code sequence} is -1 for what brokers do not number. */
+    /** A requested change; {@code sequence} is -1 if it has no sequence number. */
     record Change(Subject subject, int shard, int stamp, int sequence, boolean acksAll) {}
 
-    /** What the gateway sends to a broker at once. */
+    /** One request from the gateway to a broker. */
     static final class Call {
         final List<Change> changes;
         final int knownRefusal;
@@ -34,10 +34,11 @@ final class ModelBrokers {
         private int left;
 
         /**
-         * @param knownRefusal number of the last one without a look that the gateway has heard of from the broker since the last call
-         * @param unseen told when it was refused without a look, with the number of the refusal
-         * @param lost told when no answer will come
-         * @param answered gets an error for each change
+         * @param knownRefusal the last unprocessed rejection from this broker that the gateway has seen since the
+         *     previous call
+         * @param unseen called with the rejection's number if the request is rejected unprocessed
+         * @param lost called if the response is lost
+         * @param answered receives an error code for each change
          */
         Call(
                 List<Change> changes,
@@ -61,13 +62,13 @@ final class ModelBrokers {
         final Queue<Call> unread = new ArrayDeque<>();
         final Queue<Runnable> answers = new ArrayDeque<>();
         final List<Call> calls = new ArrayList<>();
-        int refusal; // 0 when requests are taken
+        int refusal; // 0 while requests are accepted
     }
 
     private static final class Broker {
         ClusterMap map;
         Link link = new Link();
-        final Queue<Call> left = new ArrayDeque<>(); // by a connection that has ended
+        final Queue<Call> left = new ArrayDeque<>(); // left over from a closed connection
         final List<Consumer<Errors>> deposed = new ArrayList<>();
         boolean busy;
     }
@@ -102,12 +103,12 @@ final class ModelBrokers {
         }
     }
 
-    /** As the gateway knows it. */
+    /** Returns the gateway's view of the cluster. */
     ClusterMap map() {
         return brokers.get(MovingCluster.SELF).map;
     }
 
-    /** What the logs hold, in order. */
+    /** Returns the contents of the logs, in order. */
     Map<Subject, List<Integer>> contents() {
         Map<Subject, List<Integer>> stamps = new LinkedHashMap<>();
         logs.forEach((subject, log) -> stamps.put(
@@ -123,7 +124,7 @@ final class ModelBrokers {
         return map.leader(MovingCluster.TOPIC, MovingCluster.TOPIC_ID, change.shard());
     }
 
-    // ---- what may happen
+    // ---- events
 
     void send(int to, Call call) {
         Broker broker = brokers.get(to);
@@ -139,7 +140,7 @@ final class ModelBrokers {
         }
     }
 
-    /** A broker reads its next request, or one that an ended connection has left. */
+    /** Makes a broker read its next request, or one left over from a closed connection. */
     void read(int id) {
         Broker broker = brokers.get(id);
         if (!broker.left.isEmpty() && random.nextBoolean()) {
@@ -195,7 +196,7 @@ final class ModelBrokers {
             if (change.acksAll()) {
                 broker.deposed.add(done);
             } else {
-                done.accept(Errors.NONE); // and lost
+                done.accept(Errors.NONE); // acknowledged, but lost
             }
         } else {
             append(log, change, done);
@@ -212,7 +213,7 @@ final class ModelBrokers {
             last = entry.change.sequence();
         }
         if (change.sequence() >= 0 && last < 0 && change.sequence() > 0 && log.hasMoved) {
-            done.accept(Errors.NOT_ENOUGH_REPLICAS); // as RefusedBatches has it
+            done.accept(Errors.NOT_ENOUGH_REPLICAS); // as in RefusedBatches
         } else if (change.sequence() >= 0 && last >= 0 && change.sequence() != last + 1) {
             done.accept(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         } else {
@@ -230,7 +231,7 @@ final class ModelBrokers {
         }
     }
 
-    /** All that the logs have is committed. */
+    /** Commits all records in the logs. */
     void commit() {
         for (Log log : List.copyOf(logs.values())) {
             List<Entry> fresh = List.copyOf(log.entries.subList(log.committed, log.entries.size()));
@@ -240,7 +241,7 @@ final class ModelBrokers {
         }
     }
 
-    /** The next answer of a broker arrives. */
+    /** Delivers a broker's next response. */
     void deliver(int id) {
         Runnable answer = brokers.get(id).link.answers.poll();
         if (answer != null) {
@@ -248,7 +249,7 @@ final class ModelBrokers {
         }
     }
 
-    /** A shard gets another leader, or none; what is not committed may be lost. */
+    /** Changes or removes a shard's leader; uncommitted records may be lost. */
     void lead(int shard, int leader) {
         int before = cluster.map().leader(MovingCluster.TOPIC, MovingCluster.TOPIC_ID, shard);
         if (before == leader) {
@@ -272,7 +273,7 @@ final class ModelBrokers {
         logs.values().forEach(log -> log.hasMoved = true);
     }
 
-    /** A broker hears of all changes so far. */
+    /** Brings a broker's metadata up to date. */
     void hear(int id) {
         Broker broker = brokers.get(id);
         broker.map = cluster.map();
@@ -282,7 +283,7 @@ final class ModelBrokers {
         deposed.forEach(one -> one.accept(Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
-    /** The connection to a broker ends. */
+    /** Closes the connection to a broker. */
     void breakLink(int id) {
         Broker broker = brokers.get(id);
         if (id == MovingCluster.SELF) {
@@ -291,14 +292,14 @@ final class ModelBrokers {
         Link ended = broker.link;
         broker.link = new Link();
         broker.left.clear();
-        if (ended.refusal == 0) { // else what was left is refused too
+        if (ended.refusal == 0) { // otherwise the leftover requests are rejected too
             broker.left.addAll(ended.unread);
         }
         ended.answers.clear();
         List.copyOf(ended.calls).forEach(call -> call.lost.run());
     }
 
-    /** A broker has no room for its next request. */
+    /** Makes a broker reject its next request for lack of memory. */
     void fill(int id) {
         brokers.get(id).busy = id != MovingCluster.SELF;
     }

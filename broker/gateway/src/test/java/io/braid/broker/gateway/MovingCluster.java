@@ -20,8 +20,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Brokers 1 to 3 and a topic of three partitions, each in a shard of its own; broker N leads partition N - 1 at first. The internal topics lie in the same
- * shards.
+ * A cluster of brokers 1 to 3 and a topic with three partitions, each in a separate shard. Broker N initially leads
+ * partition N - 1. The internal topics use the same shards.
  */
 final class MovingCluster {
     static final String TOPIC = "t";
@@ -62,7 +62,7 @@ final class MovingCluster {
                 id, name, BROKERS, false, Placements.of(List.of(new Placement(0, 0, 0, 1, BROKERS))), Configs.EMPTY));
     }
 
-    /** A group or transactional id that a broker coordinates. */
+    /** Returns a group id or transactional id that the broker coordinates. */
     static String idAt(int broker) {
         return IntStream.range(0, 100)
                 .mapToObj(i -> "id" + i)
@@ -71,7 +71,7 @@ final class MovingCluster {
                 .orElseThrow();
     }
 
-    /** Another broker leads a partition, or {@link ShardImage#NO_LEADER}. */
+    /** Sets a partition's leader, which may be {@link ShardImage#NO_LEADER}. */
     void lead(int partition, int broker) {
         ShardImage shard = image.shard(ShardImage.id(0, partition)).orElseThrow();
         image = image.apply(

@@ -72,9 +72,9 @@ class PeerLinksTest {
                         new MetadataRecord.BrokerRegistered(broker)));
     }
 
-    /** One that is not wanted any more has its client go on, while others still wait for the connection. */
+    /** A canceled request lets its client continue while other requests still wait for the connection. */
     @Test
-    void whatIsSentWhileAConnectionBeginsKeepsItsPlace() throws Exception {
+    void requestsKeepTheirOrderWhileConnecting() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (ProtocolServer server = ProtocolServer.bind(
                 ServerConfig.of("INTER", "127.0.0.1", 0),

@@ -96,10 +96,10 @@ class RemoteClientsTest {
     }
 
     @Test
-    void whatWasSentByNewerMetadataWaitsForThatAndKeepsItsPlace() {
+    void requestWithNewerMetadataWaitsAndKeepsItsOrder() {
         ConnectionState gateway = connection(1);
         long newer = cluster.map().image().version() + 1;
-        heartbeat(gateway, "a", HERE, newer); // it is served here already
+        heartbeat(gateway, "a", HERE, newer); // this broker already serves it
         heartbeat(gateway, "b", 3, newer);
         heartbeat(gateway, "c", HERE, newer);
         assertThat(served).containsExactly("a");
@@ -109,7 +109,7 @@ class RemoteClientsTest {
     }
 
     @Test
-    void whatAnEndedConnectionHasLeftIsNotServedBehindItsSuccessor() {
+    void leftoverRequestsAreNotServedAfterNewConnection() {
         ConnectionState first = connection(1);
         ConnectionState second = connection(2);
         receive(first, new ClientLink(1, 4, 10, 1));
@@ -126,14 +126,14 @@ class RemoteClientsTest {
     }
 
     @Test
-    void nothingPassesARequestThatFoundNoMemory() {
+    void noRequestOvertakesOneRejectedForMemory() {
         ConnectionState gateway = connection(1);
         assertThat(memory.tryHold(1000)).isTrue();
         heartbeat(gateway, "a", HERE, 0);
         memory.letGo(1000);
         heartbeat(gateway, "b", HERE, 0);
         receive(gateway, new ClientNotice(7, News.GOES_ON, answers.get(0).refusal()));
-        heartbeat(gateway, "c", HERE, 0); // sent before the second refusal was heard of
+        heartbeat(gateway, "c", HERE, 0); // sent before the gateway saw the second rejection
         assertThat(served).isEmpty();
 
         receive(gateway, new ClientNotice(7, News.GOES_ON, answers.get(2).refusal()));

@@ -94,7 +94,7 @@ class RoutesTest {
 
     @ParameterizedTest
     @MethodSource("destinations")
-    void requestsGoToThoseWhoServeThem(ApiMessage request, int version, List<Integer> brokers) {
+    void requestsAreRoutedToServingBrokers(ApiMessage request, int version, List<Integer> brokers) {
         assertThat(of(request, version).split(cluster.map(), (short) version, request))
                 .containsOnlyKeys(brokers);
     }
@@ -108,7 +108,7 @@ class RoutesTest {
                 "COORDINATOR_LOAD_IN_PROGRESS",
                 "ILLEGAL_GENERATION"
             })
-    void aRequestIsAskedAgainWhileItsCoordinatorChanges(Errors error) {
+    void requestIsRetriedWhileCoordinatorChanges(Errors error) {
         HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(AT_2);
         HeartbeatResponseData answer = new HeartbeatResponseData().setErrorCode(error.code());
         Routing.Sorted sorted = of(request, 4).sort(cluster.map(), (short) 4, request, answer, () -> false);
@@ -120,7 +120,7 @@ class RoutesTest {
     }
 
     @Test
-    void ofSeveralGroupsOnlyThoseThatMoveAreAskedAgain() {
+    void onlyMovedGroupsAreRetried() {
         DescribeGroupsRequestData request = new DescribeGroupsRequestData().setGroups(List.of("a", "b"));
         DescribeGroupsResponseData answer = new DescribeGroupsResponseData()
                 .setGroups(List.of(
@@ -141,7 +141,7 @@ class RoutesTest {
     }
 
     @Test
-    void whatAllBrokersHaveIsToldOnceAndOnlyWhole() {
+    void broadcastResultIsDeduplicatedAndAllOrNothing() {
         Routing routing = of(new ListGroupsRequestData(), 4);
         ListGroupsResponseData one = new ListGroupsResponseData()
                 .setGroups(List.of(new ListedGroup().setGroupId("a"), new ListedGroup().setGroupId("b")));
@@ -156,10 +156,10 @@ class RoutesTest {
     }
 
     @Test
-    void ofAllBrokersNoneIsAskedAgain() {
+    void broadcastIsNeverRetried() {
         ListGroupsRequestData request = new ListGroupsRequestData();
         Routing.Sorted sorted = of(request, 4).unsent((short) 4, request);
-        assertThat(sorted.again()).as("it would go to all").isEmpty();
+        assertThat(sorted.again()).as("a retry would go to all brokers").isEmpty();
         assertThat(sorted.settled()).isPresent();
     }
 
@@ -190,7 +190,7 @@ class RoutesTest {
     }
 
     @Test
-    void whatIsNotPassedOnIsNotOffered() {
+    void unforwardedApisAreNotAdvertised() {
         assertThat(routes.has(ApiKeys.ALTER_PARTITION.id)).isFalse();
         assertThat(routes.has((short) 10_050)).isFalse();
         assertThat(routes.has(ApiKeys.METADATA.id)).isTrue();

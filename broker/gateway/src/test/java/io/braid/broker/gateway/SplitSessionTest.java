@@ -37,7 +37,7 @@ class SplitSessionTest {
         return partitions.length == 0 ? request : request.setTopics(List.of(topic));
     }
 
-    /** Asks, and shows for each broker session, epoch, what is named and what is forgotten. */
+    /** Builds the leader requests, and returns each broker's session id, epoch, and listed and forgotten partitions. */
     private Map<Integer, String> ask(FetchRequestData request) {
         Map<Integer, String> shown = new TreeMap<>();
         session.parts(cluster.map(), request, 100).forEach((broker, part) -> {
@@ -72,7 +72,7 @@ class SplitSessionTest {
                                 .setPartitions(List.of(rows)))));
     }
 
-    /** Partitions and sizes, or errors, in the answer to the client. */
+    /** Returns the size or error of each partition in the client's response. */
     private Map<Integer, String> answered(boolean all) {
         Map<Integer, String> shown = new TreeMap<>();
         FetchResponseData answer = session.answer(all);
@@ -95,7 +95,7 @@ class SplitSessionTest {
     }
 
     @Test
-    void eachLeaderIsToldOnlyWhatHasChanged() {
+    void eachLeaderReceivesOnlyChanges() {
         begin();
         FetchRequestData next = request(0);
         session.update(next);
@@ -104,7 +104,7 @@ class SplitSessionTest {
     }
 
     @Test
-    void thePartitionMovesWithItsLeader() {
+    void partitionFollowsItsLeader() {
         begin();
         cluster.lead(0, 2);
         FetchRequestData next = request();
@@ -119,7 +119,7 @@ class SplitSessionTest {
     }
 
     @Test
-    void aLeaderThatWasLostIsAskedForEverythingAnew() {
+    void lostLeaderReceivesFullFetch() {
         begin();
         session.update(request());
         ask(request());
@@ -132,7 +132,7 @@ class SplitSessionTest {
     }
 
     @Test
-    void aPartitionWithoutALeaderLooksAsIfNothingWereNew() {
+    void partitionWithoutLeaderAppearsEmpty() {
         cluster.lead(1, -1);
         FetchRequestData all = request(0, 1);
         session.update(all);
@@ -143,7 +143,7 @@ class SplitSessionTest {
     }
 
     @Test
-    void errorsThatAreTheClientsReachIt() {
+    void clientErrorsAreReturnedToClient() {
         begin();
         session.update(request(1));
         ask(request());
@@ -193,7 +193,7 @@ class SplitSessionTest {
     }
 
     @Test
-    void recordsThatTheClientDoesNotGetAreReleased() {
+    void undeliveredRecordsAreReleased() {
         session.update(request(0));
         ask(request(0));
         ByteBuf bytes = Unpooled.buffer().writeZero(9);

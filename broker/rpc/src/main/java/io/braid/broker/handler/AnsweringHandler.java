@@ -13,39 +13,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A handler whose answer is a value, made at once or later, from the caller, the version and the request.
+ * A handler that computes its response, synchronously or asynchronously, from the caller, the version and the request.
  *
- * @param <Q> the generated class of the request
- * @param <R> the generated class of the response
+ * @param <Q> the generated request class
+ * @param <R> the generated response class
  */
 public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> extends ApiHandler {
 
-    /** Runs a task on the thread that hands it over. */
+    /** Runs a task on the calling thread. */
     Executor HERE = Runnable::run;
 
     /**
-     * The answer to {@code request}. It may complete on any thread, which then encodes it. Must not block. A failure of
-     * the future, or an exception, is answered by {@link #failure}: a timeout with {@link Errors#REQUEST_TIMED_OUT},
-     * anything else as a fault of the broker.
+     * Returns the response to {@code request}. Must not block. The future may complete on any thread, which then
+     * encodes the response. If the future fails or this method throws, {@link #failure} builds the response:
+     * {@link Errors#REQUEST_TIMED_OUT} for a timeout, the matching error for a Kafka exception, and a server error
+     * otherwise.
      */
     CompletableFuture<R> answer(Caller caller, short version, Q request);
 
-    /** Calls {@link #answer}. A handler that needs more of the context than the caller overrides it. */
+    /** Calls {@link #answer}. Override this if the handler needs more of the context than the caller. */
     default CompletableFuture<R> answerRequest(RequestContext context, Q request) {
         return answer(Caller.of(context), context.apiVersion(), request);
     }
 
-    /** The answer to {@code request} that says that all of it failed with {@code error}. */
+    /** Returns the response that fails all of {@code request} with {@code error}. */
     R failure(short version, Q request, Errors error);
 
-    /** Where {@code request} is to be answered: {@link #HERE} unless that would hold up an event loop. */
+    /** Returns the executor for {@code request}: {@link #HERE}, unless the work would block an event loop. */
     default Executor executorFor(short version, Q request) {
         return HERE;
     }
 
     @Override
     default void handle(RequestContext context) {
-        @SuppressWarnings("unchecked") // the table calls a handler with requests of its API only
+        @SuppressWarnings("unchecked") // the table passes a handler only requests of its API
         Q request = (Q) context.body();
         short version = context.apiVersion();
         Executor executor;
@@ -61,17 +62,20 @@ public interface AnsweringHandler<Q extends ApiMessage, R extends ApiMessage> ex
                         .whenComplete((response, thrown) -> finish(context, version, request, response, thrown));
             });
         } catch (RejectedExecutionException e) {
-            context.close("too many large requests under way");
+            context.close("too many large requests in flight");
         }
     }
 
-    /** Replies. An answer that cannot be encoded is a fault of the handler: it must not leave the client waiting. */
+    /**
+     * Sends the response. If it cannot be encoded, which is a handler bug, closes the connection so that the client
+     * does not wait.
+     */
     private void finish(RequestContext context, short version, Q request, R response, Throwable thrown) {
         try {
             context.reply(thrown == null ? response : failure(version, request, errorOf(context, thrown)));
         } catch (RuntimeException | StackOverflowError e) {
             Log.LOGGER.error("event=reply-failed api={} version={}", context.apiKey(), version, e);
-            context.close("the answer could not be sent");
+            context.close("the response could not be sent");
         }
     }
 

@@ -3,20 +3,20 @@ package io.braid.broker.handler;
 import io.braid.protocol.network.RequestContext;
 
 /**
- * Answers the requests of one API of the Kafka protocol.
+ * Handles the requests of one Kafka API.
  *
- * <p>Implementations are stateless as to requests, and safe for use by any thread.
+ * <p>Implementations keep no per-request state and are thread-safe.
  */
 @FunctionalInterface
 public interface ApiHandler {
 
     /**
-     * Answers one request, now or later: calls exactly one of {@link RequestContext#reply}, {@link
-     * RequestContext#replyNothing} and {@link RequestContext#close}, on any thread.
+     * Handles one request by calling exactly one of {@link RequestContext#reply}, {@link RequestContext#replyNothing}
+     * and {@link RequestContext#close}, now or later, on any thread.
      *
-     * <p>Called on the connection's event loop, with a version that the {@link HandlerTable} lists: must not block, nor
-     * compute for more than a millisecond or so. Errors of the protocol are Kafka's error codes in the answer. An
-     * exception thrown from here is a fault: the connection is closed and the fault logged.
+     * <p>Called on the connection's event loop with a version that the {@link HandlerTable} lists. Must not block or
+     * compute for more than about a millisecond. Report protocol errors as Kafka error codes in the response. An
+     * exception is treated as a bug: it is logged and the connection is closed.
      */
     void handle(RequestContext request);
 }

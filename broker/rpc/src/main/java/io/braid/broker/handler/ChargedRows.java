@@ -14,10 +14,11 @@ public final class ChargedRows {
     private ChargedRows() {}
 
     /**
-     * Requests a row for each item, charges it on arrival, and returns the rows in the order of the items. Items with the same key are
-     * requested one after another, so a request that repeats a large group holds at most one copy that is not charged.
+     * Requests a row for each item, charges it on arrival, and returns the rows in the order of the items. Items with
+     * the same key are requested sequentially, so a request that repeats a large group holds at most one uncharged
+     * copy.
      *
-     * @param row must turn its own failures into rows with errors
+     * @param row must convert its own failures into error rows
      */
     public static <Q, R extends Message> CompletableFuture<List<R>> collect(
             Collection<Q> items,

@@ -12,7 +12,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 public interface ChargingHandler<Q extends ApiMessage, R extends ApiMessage> extends AnsweringHandler<Q, R> {
 
-    /** As {@link AnsweringHandler#answer(Caller, short, ApiMessage)}. A failed charge must fail the future, or be thrown. */
+    /**
+     * Like {@link AnsweringHandler#answer(Caller, short, ApiMessage)}. A failed charge must fail the future or be
+     * thrown.
+     */
     CompletableFuture<R> answer(Caller caller, short version, Q request, ResponseMemory memory);
 
     @Override

@@ -7,12 +7,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Reads what became of the items of a command. */
+/** Reads the per-item results of a command. */
 public final class CommandItems {
 
     private CommandItems() {}
 
-    /** One result for each of the {@code count} items, also where the command failed as a whole. */
+    /** Returns one result for each of the {@code count} items, even if the entire command failed. */
     public static List<CommandResult.Item> of(CommandResult result, int count) {
         if (result.ok()) {
             return result.items();
@@ -21,7 +21,7 @@ public final class CommandItems {
                 count, new CommandResult.Item(result.error(), result.message(), "", Uuid.ZERO_UUID, -1, -1));
     }
 
-    /** The item's error, with Kafka's own words where it has none. */
+    /** Returns the item's error, with Kafka's default message if it has none. */
     public static ApiError errorOf(CommandResult.Item item) {
         if (item.ok()) {
             return ApiError.NONE;

@@ -13,24 +13,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What clients of gateway listeners see: a cluster of one node, at the address that this broker tells for the listener, which leads and coordinates
- * everything. Immutable.
+ * The cluster as the clients of gateway listeners see it: a single node that leads and coordinates everything, at this
+ * broker's advertised address for the listener. Immutable.
  *
- * @param brokerId this broker
- * @param listeners names of the gateways
+ * @param brokerId this broker's id
+ * @param listeners the names of the gateway listeners
  */
 public record GatewayView(int brokerId, Set<String> listeners) {
-    /** No listener is a gateway. */
+    /** The view of a node without gateway listeners. */
     public static final GatewayView NONE = new GatewayView(-1, Set.of());
 
-    /** The cluster as a node. */
+    /** The single node that represents the cluster. */
     public record Node(int id, String host, int port) {
-        /** The id that a broker has in lists where this node stands for {@code leader}: the two are exchanged, so that there are as many as before. */
+        /**
+         * Returns the id under which a broker appears when this node represents {@code leader}. The two ids are
+         * swapped, so lists keep their length.
+         */
         public int shown(int broker, int leader) {
             return broker == leader ? id : broker == id ? leader : broker;
         }
 
-        /** The same for all brokers of a list. */
+        /** Maps every broker of a list. */
         public List<Integer> shown(List<Integer> brokers, int leader) {
             return leader == id
                     ? brokers
@@ -42,7 +45,7 @@ public record GatewayView(int brokerId, Set<String> listeners) {
         listeners = Set.copyOf(listeners);
     }
 
-    /** As the node's listeners are configured. */
+    /** Creates the view from the node's listener configuration. */
     public static GatewayView of(NodeConfig config) {
         return new GatewayView(
                 config.node().nodeId(),
@@ -53,12 +56,15 @@ public record GatewayView(int brokerId, Set<String> listeners) {
                         .collect(Collectors.toSet()));
     }
 
-    /** The id is that of a broker, and the same at all gateways: several behind one address look alike. */
+    /**
+     * Returns the node's id. It is a real broker id and the same on all gateways, so that several behind one address
+     * look identical.
+     */
     public static int nodeId(ClusterImage image) {
         return image.brokers().stream().mapToInt(BrokerImage::id).min().orElse(-1);
     }
 
-    /** The node for clients of a listener; empty for those that see all brokers. */
+    /** Returns the node that a listener's clients see, or empty if they see all brokers. */
     public Optional<Node> node(ClusterImage image, String listener) {
         if (!listeners.contains(listener)) {
             return Optional.empty();

@@ -14,8 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The handlers of a listener by API key, and with them the list of what the listener speaks: an API is offered to
- * clients exactly when it has a handler here. Immutable.
+ * The handlers of a listener by API key. An API is advertised to clients exactly when it has a handler here. Immutable.
  */
 public final class HandlerTable implements RequestHandler {
 
@@ -41,17 +40,17 @@ public final class HandlerTable implements RequestHandler {
         return new Builder();
     }
 
-    /** The APIs and versions that have handlers: what a server of this table decodes and lists. */
+    /** Returns the APIs and versions that have handlers, which the server decodes and advertises. */
     public ApiCatalog catalog() {
         return catalog;
     }
 
-    /** Hands the request to the handler of its API; closes the connection when there is none. */
+    /** Dispatches the request to the handler of its API, or closes the connection if there is none. */
     @Override
     public void handle(RequestContext request) {
         ApiHandler handler = find(request.apiKey());
         if (handler == null) {
-            request.close("no handler for api key " + request.apiKey());
+            request.close("no handler for API key " + request.apiKey());
             return;
         }
         try {
@@ -62,7 +61,10 @@ public final class HandlerTable implements RequestHandler {
         }
     }
 
-    /** Answers the request with an error instead of handing it over; closes the connection if its handler has no such answer. */
+    /**
+     * Responds with an error instead of dispatching the request, or closes the connection if its handler cannot build
+     * an error response.
+     */
     public void refuse(RequestContext request, Errors error) {
         if (find(request.apiKey()) instanceof AnsweringHandler<?, ?>) {
             request.reply(failure(request.apiVersion(), request.body(), error));
@@ -72,16 +74,16 @@ public final class HandlerTable implements RequestHandler {
     }
 
     /**
-     * The answer that says that all of a request failed.
+     * Returns the response that fails an entire request.
      *
-     * @throws IllegalArgumentException when the handler of its API has no such answer
+     * @throws IllegalArgumentException if the API's handler cannot build an error response
      */
-    @SuppressWarnings("unchecked") // a handler gets requests of its API only
+    @SuppressWarnings("unchecked") // a handler receives only requests of its API
     public ApiMessage failure(short version, ApiMessage request, Errors error) {
         if (find(request.apiKey()) instanceof AnsweringHandler<?, ?> handler) {
             return ((AnsweringHandler<ApiMessage, ApiMessage>) handler).failure(version, request, error);
         }
-        throw new IllegalArgumentException("no failure of key " + request.apiKey());
+        throw new IllegalArgumentException("no error response for API key " + request.apiKey());
     }
 
     private ApiHandler find(short key) {
@@ -104,13 +106,13 @@ public final class HandlerTable implements RequestHandler {
 
         private Builder() {}
 
-        /** Adds an API of Kafka in all stable versions that the message classes have. */
+        /** Adds a Kafka API with all stable versions of the message classes. */
         public Builder kafka(ApiKeys key, ApiHandler handler) {
             Objects.requireNonNull(handler, "handler");
             return knowing(key, apis -> handler);
         }
 
-        /** Adds an API of Kafka in versions {@code min} to {@code max}. */
+        /** Adds a Kafka API with versions {@code min} to {@code max}. */
         public Builder kafka(ApiKeys key, int min, int max, ApiHandler handler) {
             Objects.requireNonNull(handler, "handler");
             catalog.kafka(key, (short) min, (short) max);
@@ -118,14 +120,14 @@ public final class HandlerTable implements RequestHandler {
             return this;
         }
 
-        /** Adds an API of Kafka whose handler needs the list of all APIs, itself included. */
+        /** Adds a Kafka API whose handler needs the catalog of all APIs, including its own. */
         public Builder knowing(ApiKeys key, Function<ApiCatalog, ApiHandler> handler) {
             catalog.kafka(key);
             handlers.put(key.id, handler);
             return this;
         }
 
-        /** Adds an API of our own, see {@link ApiCatalog#FIRST_VENDOR_KEY}. */
+        /** Adds a Braid-specific API; see {@link ApiCatalog#FIRST_VENDOR_KEY}. */
         public Builder vendor(
                 short key,
                 short min,
@@ -140,7 +142,7 @@ public final class HandlerTable implements RequestHandler {
             return this;
         }
 
-        /** The same for an API that a catalog knows. */
+        /** Adds a Braid-specific API from a catalog. */
         public Builder vendor(Api api, ApiHandler handler) {
             return vendor(
                     api.key(),

@@ -4,19 +4,19 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 
 /**
- * Leader epochs that a client knows and this broker does not yet. Such a request waits for the image, a bounded time, and is
- * answered with UNKNOWN_LEADER_EPOCH only after that. Stateless.
+ * Detects leader epochs that a client knows but this broker does not know yet. Such a request waits a bounded time for
+ * a newer image before it fails with UNKNOWN_LEADER_EPOCH. Stateless.
  */
 public final class LeaderEpochs {
-    /** Longest wait for an image that a request is ahead of, in ms. */
+    /** The maximum wait for a newer image. */
     public static final int MAX_WAIT_MS = 1000;
 
     private LeaderEpochs() {}
 
     /**
-     * Whether the client is ahead of the image.
+     * Returns whether the client's epoch is newer than the image's.
      *
-     * @param clientEpoch of the request, -1 when it names none
+     * @param clientEpoch the epoch in the request, or -1 if absent
      */
     public static boolean isAhead(int clientEpoch, ClusterImage image, int shardId) {
         return clientEpoch >= 0

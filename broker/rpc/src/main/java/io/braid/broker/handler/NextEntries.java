@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Finds the next page of entries that lie in no order: the first by their keys behind a place. It has to be offered all of them, and keeps
- * no more than a page. Confined to one thread.
+ * Collects one page from unordered entries: those with the lowest keys after a cursor. All entries must be offered, but
+ * at most one page is retained. Not thread-safe.
  *
- * @param <T> what has a key
+ * @param <T> the entry type
  */
 public final class NextEntries<T> {
     private record Entry<T>(String key, T value) {}
@@ -21,10 +21,10 @@ public final class NextEntries<T> {
     private boolean more;
 
     /**
-     * Nothing yet.
+     * Creates an empty collector.
      *
-     * @param after a key; "" for the first page
-     * @param size of a page, at least 1
+     * @param after the cursor, or "" for the first page
+     * @param size the page size, at least 1
      */
     public NextEntries(String after, int size) {
         this.after = after;
@@ -34,7 +34,7 @@ public final class NextEntries<T> {
     /**
      * Entries in ascending order of their keys.
      *
-     * @param next behind which key the next page begins; "" when there is none
+     * @param next the cursor for the next page, or "" if this is the last
      */
     public record Page<T>(List<T> entries, String next) {
         public Page {
@@ -42,7 +42,7 @@ public final class NextEntries<T> {
         }
     }
 
-    /** Whether entries whose keys begin so may be on the page; the others need not be offered. */
+    /** Returns whether keys with this prefix may be on the page. If not, they need not be offered. */
     public boolean reaches(String begin) {
         if (begin.compareTo(after) < 0 && !after.startsWith(begin)) {
             return false;
@@ -54,7 +54,7 @@ public final class NextEntries<T> {
         return true;
     }
 
-    /** Each key may be offered once. */
+    /** Offers an entry. Keys must be unique. */
     public void offer(String key, T value) {
         if (key.compareTo(after) <= 0) {
             return;
@@ -70,12 +70,12 @@ public final class NextEntries<T> {
         }
     }
 
-    /** What was found. */
+    /** Returns the collected page. */
     public Page<T> page() {
         return join(List.of(this));
     }
 
-    /** What was found in several places, as one page, which goes as far as all of them do. */
+    /** Merges several collectors into a page that ends where the first full one ends. */
     public static <T> Page<T> join(List<NextEntries<T>> parts) {
         String end = parts.stream()
                 .filter(part -> part.more)

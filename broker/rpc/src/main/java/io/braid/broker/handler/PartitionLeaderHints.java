@@ -7,19 +7,19 @@ import io.braid.image.ShardImage;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells a client with a stale map where the leader is now (KIP-951). Stateless. */
+/** Builds the leader hints for clients with stale metadata (KIP-951). Stateless. */
 public final class PartitionLeaderHints {
-    /** The leader of a shard and where the client's listener reaches it; {@code rack} may be null. */
+    /** The leader of a shard and its address on the client's listener; {@code rack} may be null. */
     public record Hint(int leaderId, int leaderEpoch, String host, int port, String rack) {}
 
     private PartitionLeaderHints() {}
 
-    /** Whether an error means that the client's map is older than ours. */
+    /** Returns whether an error means that the client's metadata is older than this broker's. */
     public static boolean isStale(Errors error) {
         return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH;
     }
 
-    /** Empty when the shard has no leader or the leader does not have the listener. */
+    /** Returns the hint, or empty if the shard has no leader or the leader lacks the listener. */
     public static Optional<Hint> of(ClusterImage image, int shardId, String listener) {
         Optional<ShardImage> shard = image.shard(shardId);
         if (shard.isEmpty()) {

@@ -13,15 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives out producer ids. They come from the quorum in blocks that belong to this broker alone; the next block is
- * fetched while half of the present one is left, so that nobody waits for one unless all come at once.
+ * Allocates producer ids from blocks that the quorum assigns exclusively to this broker. The next block is prefetched
+ * when half of the current one is used, so requests wait only during a burst.
  *
- * <p>Safe for any thread. The lock is held for a few instructions at a time, never while a future completes.
+ * <p>Thread-safe. The lock is held only briefly, and never while dependent actions of a future run.
  */
 public final class ProducerIds {
 
     private static final int FETCH_AHEAD = Limits.PRODUCER_ID_BLOCK / 2;
-    /** Requests that wait for a block; further ones are told to come again. */
+    /** The maximum number of requests that wait for a block; further ones get a retriable error. */
     private static final int MAX_WAITING = 10_000;
 
     private final int nodeId;
@@ -41,8 +41,8 @@ public final class ProducerIds {
     }
 
     /**
-     * A producer id that nobody has had before. Completes on any thread; empty when the quorum gave none, and the client
-     * should try again.
+     * Returns an unused producer id. Completes on any thread, with an empty result if no block is available and the
+     * client should retry.
      */
     public CompletableFuture<OptionalLong> next() {
         CompletableFuture<OptionalLong> result = new CompletableFuture<>();
@@ -50,7 +50,7 @@ public final class ProducerIds {
         synchronized (lock) {
             OptionalLong id = take();
             if (id.isPresent()) {
-                result.complete(id); // nobody can wait for it yet
+                result.complete(id); // the future has no dependents yet
             } else if (waiting.size() >= MAX_WAITING) {
                 result.complete(OptionalLong.empty());
             } else {
@@ -102,7 +102,7 @@ public final class ProducerIds {
             while (!waiting.isEmpty()) {
                 OptionalLong id = take();
                 if (id.isEmpty() && result.ok()) {
-                    break; // more came than a block has: the next one is for them
+                    break; // the remaining requests wait for the next block
                 }
                 CompletableFuture<OptionalLong> waiter = waiting.remove();
                 answers.add(() -> waiter.complete(id));

@@ -2,7 +2,7 @@ package io.braid.broker.handler;
 
 /** The consumer byte rate of the client that sent a fetch. Implementations are thread-safe. */
 public interface ReadQuota {
-    /** For a client without a quota. */
+    /** The quota of a client without a limit. */
     ReadQuota NONE = new ReadQuota() {
         @Override
         public int allowedBytes() {

@@ -86,7 +86,7 @@ public class ResponseMemory implements ResponseGuard {
     /**
      * Charges a part of the response.
      *
-     * @throws ApiException if there is no room; the request then fails as a whole, and further charges fail too
+     * @throws ApiException if there is no room; the entire request then fails, and so do further charges
      */
     public synchronized void charge(long heapBytes) {
         if (rejection == null && !tryCharge(heapBytes)) {
@@ -102,7 +102,9 @@ public class ResponseMemory implements ResponseGuard {
         }
     }
 
-    /** Charges a part of the response that has just been built, by its encoded size, and returns it. Fails as {@link #charge(long)}. */
+    /**
+     * Charges a newly built part of the response by its encoded size, and returns it. Fails like {@link #charge(long)}.
+     */
     public <M extends Message> M charge(M part, short version) {
         long maxBytes = Math.min(maxWireBytes(), budget.heap().maxOf(user) / HEAP_PER_WIRE_BYTE + FREE_BYTES);
         long bytes = wireBytes(part, version, maxBytes);

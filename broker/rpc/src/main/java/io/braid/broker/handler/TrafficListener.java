@@ -4,14 +4,17 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Hears what clients write and read, batch by batch, and what they are refused. Called by any thread, for every batch: it must be quick. */
+/**
+ * Observes the batches that clients produce and fetch, and their errors. Called from any thread for every batch, so it
+ * must be fast.
+ */
 public interface TrafficListener {
-    /** Records of a partition were appended for a client. */
+    /** Called when a client's records were appended to a partition. */
     void produced(Uuid topicId, int partition, int shardId, long bytes);
 
-    /** Records of a partition are sent to a client. */
+    /** Called when records of a partition are sent to a client. */
     void fetched(Uuid topicId, int partition, int shardId, long bytes);
 
-    /** A partition of a request is answered with an error. */
+    /** Called when a partition of a request fails. */
     void refused(ApiKeys api, Errors error);
 }

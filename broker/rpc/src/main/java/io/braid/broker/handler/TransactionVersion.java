@@ -7,21 +7,21 @@ import io.braid.image.ClusterImage;
 import java.util.List;
 
 /**
- * The feature {@code transaction.version}, by which newer clients choose a protocol of transactions (KIP-890): brokers speak all of them at any level.
- * It comes with our own transactions at its highest level, and an operator may lower it. Stateless.
+ * The feature {@code transaction.version}, which newer clients use to choose the transaction protocol (KIP-890).
+ * Brokers support all protocols at any level. The feature starts at its highest level once the cluster supports
+ * transactions, and an operator may lower it. Stateless.
  */
 public final class TransactionVersion {
-    /** Name of the feature. */
     public static final String FEATURE = "transaction.version";
-    /** From here on each transaction has an epoch of its own; below, clients announce what they write to. */
+    /** At this level every transaction bumps the producer epoch; at lower levels, clients add partitions explicitly. */
     public static final short LATEST = 2;
 
-    /** The cluster keeps a level that was set as a config of this kind of resource, which is none of Kafka's. */
+    /** The Braid-specific config resource type under which an explicitly set level is stored. */
     private static final byte FEATURE_RESOURCE = 100;
 
     private TransactionVersion() {}
 
-    /** The level of a cluster, 0 for none. */
+    /** Returns the cluster's level, or 0 if it does not support transactions. */
     public static short of(ClusterImage image) {
         if (image.metadataVersion() < MetadataVersion.TRANSACTIONS) {
             return 0;
@@ -30,7 +30,7 @@ public final class TransactionVersion {
         return set == null ? LATEST : Short.parseShort(set);
     }
 
-    /** Sets the level. */
+    /** Returns the command that sets the level. */
     public static Command.AlterConfigs set(short level, boolean validateOnly) {
         ConfigChange change = new ConfigChange(
                 FEATURE_RESOURCE, "", false, List.of(ConfigChange.Operation.set(FEATURE, Short.toString(level))));

@@ -5,13 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 
-/** Gives transactional ids to producers. Thread-safe; nothing blocks. */
+/** Assigns transactional ids to producers. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface TransactionalProducers {
     /**
-     * Answers a request with a transactional id that the caller may use.
+     * Handles an authorized request with a transactional id.
      *
-     * @return completes on any thread, with the exception of a Kafka error when it failed
+     * @return a future that completes on any thread, and fails with the exception of a Kafka error
      */
     CompletableFuture<InitProducerIdResponseData> init(Caller caller, InitProducerIdRequestData request);
 }

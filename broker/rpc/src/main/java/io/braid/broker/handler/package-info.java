@@ -1,13 +1,13 @@
 /**
- * What a broker answers: one class for each API of the Kafka protocol.
+ * The request handlers, one class per Kafka API.
  *
  * <p>Read {@link io.braid.broker.handler.ApiHandler} first, then {@link io.braid.broker.handler.HandlerTable}, which
- * holds the handlers of a node and knows from them which APIs and versions the node speaks. Handlers of metadata take
- * the cluster's image from a {@link io.braid.broker.handler.MetadataSource}, turn it into the generated response
- * classes, and submit commands to it.
+ * holds a node's handlers and derives the supported APIs and versions from them. Metadata handlers read the image from
+ * a {@link io.braid.broker.handler.MetadataSource}, convert it to the generated response classes, and submit commands
+ * to the source.
  *
- * <p>Handlers are called on network event loops and must not block. They hold no state of a request, and each is used
- * by all event loops at once. Answers that take more than a moment to make (all of a million topics) are made on the
- * executor that the handler was given.
+ * <p>Handlers are called on network event loops and must not block. They hold no per-request state, and all event loops
+ * use them concurrently. Expensive responses, such as a list of a million topics, are built on the handler's background
+ * executor.
  */
 package io.braid.broker.handler;

@@ -22,7 +22,7 @@ class NextEntriesTest {
     }
 
     @Test
-    void pagesGiveEachEntryOnceAndInOrder() {
+    void pagesReturnEachEntryOnceInOrder() {
         Random random = new Random(3);
         for (int round = 0; round < 300; round++) {
             int count = random.nextInt(40);

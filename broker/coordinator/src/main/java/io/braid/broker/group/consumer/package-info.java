@@ -13,4 +13,3 @@
  * owned by the core's thread; assignors and regex resolution work on immutable views.
  */
 package io.braid.broker.group.consumer;
-
