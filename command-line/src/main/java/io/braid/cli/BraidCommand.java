@@ -35,15 +35,15 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command line as a whole: its subcommands, and what becomes of errors. */
+/** The root command: registers the subcommands and maps errors to exit codes. */
 @Command(
         name = "braid",
-        description = "A Kafka-compatible event-streaming broker whose partitions cost next to nothing.",
+        description = "A Kafka-compatible event streaming broker with very lightweight partitions.",
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:wrong usage or configuration"})
+        exitCodeList = {"0:done", "1:failed", "2:invalid usage or configuration"})
 final class BraidCommand {
-    /** Users expect them of any program. */
+    /** Conventional aliases of the {@code version} command. */
     private static final List<String> VERSION_OPTIONS = List.of("-V", "--version");
 
     private BraidCommand() {}
@@ -91,8 +91,8 @@ final class BraidCommand {
         CommandLine line = new CommandLine(new BraidCommand());
         Map<String, Supplier<Object>> commands = subcommands(console, launcher);
         if (arguments.length > 0 && commands.containsKey(arguments[0])) {
-            // Picocli reads the options of each command that it has by reflection, which takes longer than most of them
-            // do.
+            // Register only the requested command: picocli reads options by reflection, which takes longer than most
+            // commands run.
             commands.keySet().retainAll(List.of(arguments[0]));
         }
         commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
@@ -111,12 +111,12 @@ final class BraidCommand {
         withHelp(line);
         line.getCommandSpec()
                 .addOption(CommandLine.Model.OptionSpec.builder(VERSION_OPTIONS.toArray(String[]::new))
-                        .description("The same as the command version.")
+                        .description("Print the version, like the version command.")
                         .build());
         return line;
     }
 
-    /** By their names, in the order of the help. */
+    /** Returns the subcommands by name, in the order in which the help lists them. */
     private static Map<String, Supplier<Object>> subcommands(Console console, NodeLauncher launcher) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(console, launcher));
@@ -147,7 +147,7 @@ final class BraidCommand {
         line.getCommandSpec()
                 .addOption(CommandLine.Model.OptionSpec.builder("-h", "--help")
                         .usageHelp(true)
-                        .description("Shows this help.")
+                        .description("Show this help.")
                         .build());
         line.getSubcommands().values().forEach(BraidCommand::withHelp);
     }

@@ -13,11 +13,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Says what this is. */
-@Command(name = "version", description = "Prints the version of Braid, of the Kafka protocol library, and of Java.")
+@Command(name = "version", description = "Print the versions of Braid, the Kafka protocol library and Java.")
 final class VersionCommand implements Callable<Integer> {
 
-    @Option(names = "--json", description = "Prints one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
     private final Console console;

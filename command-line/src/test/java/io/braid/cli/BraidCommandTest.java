@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BraidCommandTest {
 
     private static final NodeLauncher NO_NODE = config -> {
-        throw new AssertionError("no node is to be started");
+        throw new AssertionError("unexpected attempt to start a node");
     };
 
     /** Stops as soon as it has started. */
@@ -57,23 +57,22 @@ class BraidCommandTest {
                 "topics create                          | Missing required parameter: 'TOPIC'; see braid topics create --help",
                 "topics create t --partitions x         | Invalid value for option '--partitions': 'x' is not an int; see braid topics create --help",
                 "topics create t --config x             | Value for option option '--config' (KEY=VALUE) should be in KEY=VALUE format but was x; see braid topics create --help",
-                "topics alter t                         | nothing to alter: give --partitions, --replication-factor, --unclean-election, --config or --delete-config",
+                "topics alter t                         | nothing to alter: specify --partitions," + " --replication-factor, --unclean-election, --config or --delete-config",
                 "topics list --bootstrap nowhere        | --bootstrap must be HOST:PORT, not nowhere",
                 "topics list --bootstrap h:99999        | --bootstrap=h:99999: port 99999 is not from 0 to 65535",
                 "produce                                | Missing required parameter: 'TOPIC'; see braid produce"
                         + " --help",
                 "produce t --partition x                | Invalid value for option '--partition': 'x' is not an int;"
                         + " see braid produce --help",
-                "consume t --offset x                   | Invalid value for option '--offset': must be an offset, -N"
-                        + " for N before the end, earliest or latest; see braid consume --help",
+                "consume t --offset x                   | Invalid value for option '--offset': must be an" + " offset, -N for N records before the end, earliest or latest; see braid consume --help",
                 "consume t --from-beginning --offset 1  | --from-beginning, --offset=OFFSET are mutually exclusive"
                         + " (specify only one); see braid consume --help",
                 "consume t --max 0                      | --max must be at least 1",
-                "consume t --json --key-separator :     | --json prints key and newline in its own way",
+                "consume t --json --key-separator :     | --json cannot be combined with --key-separator or" + " --no-final-newline",
                 "quorum                                 | Missing required subcommand; see braid quorum --help",
                 "quorum status --controller nowhere     | --controller must be HOST:PORT, not nowhere",
                 "quorum add 4                           | must be ID@HOST:PORT or ID@HOST:PORT:RAFT-PORT, not 4",
-                "shards move 0                          | give --to, or --from and --onto",
+                "shards move 0                          | specify either --to, or --from and --onto",
                 "shards balance --by luck               | Invalid value for option '--by': expected one of [BYTES, RATE, LEADERS] (case-insensitive) but was 'luck'; see braid shards balance --help",
                 "shards list --bootstrap nowhere        | --bootstrap must be HOST:PORT, not nowhere",
                 "brokers cordon x                       | Invalid value for positional parameter at index 0 (ID): 'x' is not an int; see braid brokers cordon --help",
@@ -81,17 +80,17 @@ class BraidCommandTest {
                 "log                                    | Missing required subcommand; see braid log --help",
                 "log verify                             | Missing required parameter: 'DIR'; see braid log verify"
                         + " --help",
-                "log verify /no/such/dir                | /no/such/dir is no directory",
+                "log verify /no/such/dir                | /no/such/dir is not a directory",
                 "log inspect /tmp --partition x         | --partition x is not N or TOPIC-ID-N",
                 "start now                              | Unmatched argument at index 1: 'now'; see braid start --help",
                 "start --set x                          | Value for option option '--set' (KEY=VALUE) should be in"
                         + " KEY=VALUE format but was x; see braid start --help",
                 "start --config /no/such/file           | cannot read /no/such/file: no such file",
-                "start --data a --set log.dirs=b        | give --data or --set log.dirs, not both",
+                "start --data a --set log.dirs=b        | specify --data or --set log.dirs, not both",
                 "start --set num.partition=1            | num.partition=1: unknown node key; did you mean"
                         + " num.partitions?",
             })
-    void wrongUsageIsOneLineAndExitCodeTwo(String arguments, String message) {
+    void usageErrorPrintsOneLineAndExitsWithTwo(String arguments, String message) {
         TestConsole console = new TestConsole();
 
         int code = BraidCommand.run(console.console(), NO_NODE, words(arguments == null ? "" : arguments));
@@ -129,7 +128,7 @@ class BraidCommandTest {
                 "consume",
                 "version"
             })
-    void helpIsEverywhere(String command) {
+    void everyCommandHasHelp(String command) {
         TestConsole console = new TestConsole();
 
         int code = BraidCommand.run(console.console(), NO_NODE, words(command + " --help"));
@@ -141,7 +140,7 @@ class BraidCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"version", "--version", "-V"})
-    void versionNamesWhatItIsMadeOf(String version) {
+    void versionListsComponentVersions(String version) {
         TestConsole plain = new TestConsole();
         TestConsole json = new TestConsole();
 
@@ -162,7 +161,7 @@ class BraidCommandTest {
                 "shards list",
                 "brokers restart-check 1"
             })
-    void brokerThatIsNotThereIsOneLineAndExitCodeOne(String arguments) throws IOException {
+    void unreachableBrokerPrintsOneLineAndExitsWithOne(String arguments) throws IOException {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
@@ -176,7 +175,7 @@ class BraidCommandTest {
     }
 
     @Test
-    void everyProblemOfAConfigurationIsListed(@TempDir Path directory) throws IOException {
+    void allConfigurationProblemsAreListed(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("node.properties"), "node.id=x\nflush=never\n");
         TestConsole console = new TestConsole();
 
@@ -194,7 +193,7 @@ class BraidCommandTest {
     }
 
     @Test
-    void commandLineReachesTheNode(@TempDir Path directory) throws IOException {
+    void startArgumentsConfigureTheNode(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("node.properties"), "node.id=5\nnum.partitions=7\n");
         AtomicReference<NodeConfig> started = new AtomicReference<>();
         TestConsole console = new TestConsole();
@@ -215,7 +214,7 @@ class BraidCommandTest {
     }
 
     @Test
-    void nodeThatCannotStartIsOneLineAndExitCodeOne() {
+    void failedStartPrintsOneLineAndExitsWithOne() {
         TestConsole console = new TestConsole();
 
         int code = BraidCommand.run(
@@ -230,7 +229,7 @@ class BraidCommandTest {
     }
 
     @Test
-    void nodeThatHadToStopFails() {
+    void nodeFailureExitsWithOne() {
         TestConsole console = new TestConsole();
 
         int code = BraidCommand.run(console.console(), config -> new FakeNode(Optional.of("Raft log failed")), "start");

@@ -27,8 +27,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node starts on what one of release 83ae5b0 left when it was killed: rewritten and compacted segments with their
- * manifests, active segments, records deleted by DeleteRecords, the remains of a deleted topic, and a group's offsets.
+ * Starts a node on the data that a killed node of release 83ae5b0 left behind: rewritten and compacted segments with
+ * their manifests, active segments, records deleted by DeleteRecords, the remains of a deleted topic, and a group's
+ * offsets.
  */
 @Timeout(180)
 class CleanedReleaseTest {
@@ -38,7 +39,7 @@ class CleanedReleaseTest {
     Path data;
 
     @Test
-    void everythingIsThereAfterAnUpgradeAndAnotherStart() throws Exception {
+    void dataSurvivesUpgradeAndRestart() throws Exception {
         ReleasedData.unpack("release-83ae5b0-node.zip", data);
         assertThat(CommandLineRun.of("log", "verify", data.toString()).code()).isZero();
         for (int start = 0; start < 2; start++) {
@@ -49,9 +50,9 @@ class CleanedReleaseTest {
         assertThat(CommandLineRun.of("log", "verify", data.toString()).code()).isZero();
     }
 
-    /** Then old entries, whose LSNs count entries, and new ones, whose LSNs count records, are in one log. */
+    /** Afterward, one log holds both old entries, whose LSNs count entries, and new ones, whose LSNs count records. */
     @Test
-    void logsGoOnInTheFormatsOfThisRelease() throws Exception {
+    void logsContinueInTheCurrentFormat() throws Exception {
         ReleasedData.unpack("release-83ae5b0-node.zip", data);
         TopicPartition partition = new TopicPartition("events", 60);
         try (TestNode node = TestNode.start(data);
@@ -94,7 +95,7 @@ class CleanedReleaseTest {
         theLastValueOfEachKeyIsThere(node);
     }
 
-    /** Each partition was written offsets 0 to 49, and those from 50 on had the first 45 deleted. */
+    /** Each partition received offsets 0 to 49. In partitions 50 and above, the first 45 records were deleted. */
     private static void eventsAreWhole(TestNode node) {
         List<TopicPartition> all = IntStream.range(0, PARTITIONS)
                 .mapToObj(p -> new TopicPartition("events", p))
@@ -117,7 +118,7 @@ class CleanedReleaseTest {
         }
     }
 
-    /** Ten keys were written 1,000 times each; key-9 was deleted in the end. */
+    /** Ten keys were written 1,000 times each, and key-9 was then deleted. */
     private static void theLastValueOfEachKeyIsThere(TestNode node) {
         List<TopicPartition> all = List.of(new TopicPartition("latest", 0), new TopicPartition("latest", 1));
         Map<String, String> values = new TreeMap<>();

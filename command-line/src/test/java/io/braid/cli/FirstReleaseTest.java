@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node starts on what one of the first release left, whose formats are those of metadata.version 1: the Raft log with
- * commands, segments with entries, their indexes, checkpoints, and a group's records.
+ * Starts a node on data from the first release, in the formats of metadata.version 1: the Raft log with its commands,
+ * segments with their entries and indexes, checkpoints, and a group's records.
  */
 @Timeout(180)
 class FirstReleaseTest {
@@ -39,7 +39,7 @@ class FirstReleaseTest {
     Path data;
 
     @Test
-    void everythingIsThereAndTheVersionCanBeRaised() throws Exception {
+    void dataIsReadableAndMetadataVersionCanBeUpgraded() throws Exception {
         ReleasedData.unpack("release-1-node.zip", data);
         try (TestNode node = TestNode.start(data, ACCESS)) {
             check(node);
@@ -60,7 +60,7 @@ class FirstReleaseTest {
         }
     }
 
-    /** What the group had committed before the upgrade is written anew: monitors of lag read it. */
+    /** Offsets committed before the upgrade are rewritten in Kafka's format, which lag monitors read. */
     private static void awaitOffsetsAsKafkaLaysThemOut(TestNode node) throws Exception {
         ByteBuffer key = ByteBuffer.allocate(26);
         key.putShort((short) 1).putShort((short) 7).put("readers".getBytes(StandardCharsets.UTF_8));
@@ -92,7 +92,7 @@ class FirstReleaseTest {
         return CommandLineRun.of(all.toArray(String[]::new));
     }
 
-    /** 110 records with a key and a number, and 1,500 of 1,007 bytes in partition 0. */
+    /** Expects 110 records with a key and a number, and 1,500 records of 1,007 bytes in partition 0. */
     private static void check(TestNode node) throws Exception {
         try (Admin admin = node.admin()) {
             assertThat(admin.listTopics().names().get()).containsExactly("words");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line with more partitions than it asks for at once. */
+/** Runs commands on more partitions than fit in one request. */
 @Timeout(180)
 class ManyPartitionsCommandsTest {
     private static final int PARTITIONS = 12_345;
@@ -29,7 +29,7 @@ class ManyPartitionsCommandsTest {
     }
 
     @Test
-    void largeTopicsAreToldPageByPage(@TempDir Path data) throws Exception {
+    void largeTopicsAreDescribedInPages(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             done(node, "topics", "create", "large", "--partitions", Integer.toString(PARTITIONS));
             done(node, "topics", "create", "small", "--partitions", "2", "--config", "retention.ms=5000");
@@ -56,7 +56,7 @@ class ManyPartitionsCommandsTest {
                             small -> assertThat(small)
                                     .contains(
                                             "\"configs\":{\"retention.ms\":\"5000\"},\"partitions\":[{\"partition\":0,"));
-            // By Kafka's client library the same comes out.
+            // Kafka's client library produces the same output.
             assertThat(done(node, "topics", "describe", "--json", "--property", "client.id=x"))
                     .isEqualTo(done(node, "topics", "describe", "--json"));
             assertThat(done(node, "topics", "list", "--property", "client.id=x"))
@@ -112,7 +112,7 @@ class ManyPartitionsCommandsTest {
     }
 
     @Test
-    void aPrefixStandsForAllTopicsThatBeginWithIt(@TempDir Path data) throws Exception {
+    void prefixSelectsAllMatchingTopics(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             List<String> create =
                     new ArrayList<>(List.of("topics", "create", "--partitions", "1", "before", "tenant", "tenants"));
@@ -146,7 +146,7 @@ class ManyPartitionsCommandsTest {
                     CommandLineRun.of("topics", "delete", "--prefix", "tenant.", "--bootstrap", node.bootstrap());
             assertThat(unsaid.code()).isEqualTo(2);
             assertThat(unsaid.err())
-                    .isEqualTo("braid: 2,100 topics begin with tenant.: --yes deletes them with all their records\n");
+                    .isEqualTo("braid: 2,100 topics start with tenant.: pass --yes to delete them and all their records\n");
 
             assertThat(done(node, "topics", "delete", "--prefix", "tenant.", "--yes"))
                     .isEqualTo("deleted 2,100 topics\n");
@@ -160,7 +160,7 @@ class ManyPartitionsCommandsTest {
     }
 
     @Test
-    void topicsThatDoNotExistAreNamedAndTheOthersDescribed(@TempDir Path data) throws Exception {
+    void missingTopicsAreReportedAndOthersDescribed(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             done(node, "topics", "create", "t", "--partitions", "1");
 
@@ -174,7 +174,7 @@ class ManyPartitionsCommandsTest {
     }
 
     @Test
-    void moreIsConsumedThanIsFollowedAtOnce(@TempDir Path data) throws Exception {
+    void consumesMorePartitionsThanOneChunk(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             done(node, "topics", "create", "large", "--partitions", Integer.toString(PARTITIONS));
             try (var producer = node.producer()) {
@@ -226,7 +226,7 @@ class ManyPartitionsCommandsTest {
     }
 
     @Test
-    void partitionsOfMembersAreDescribedBeforeTheyCommit(@TempDir Path data) throws Exception {
+    void assignedPartitionsAreDescribedBeforeFirstCommit(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data, "group.initial.rebalance.delay.ms", "0");
                 var consumer = node.consumer("group.id", "g", "client.id", "reader")) {
             done(node, "topics", "create", "t", "--partitions", "2");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands produce and consume on a live node. */
+/** Runs the produce and consume commands against a live node. */
 @Timeout(180)
 class ProduceAndConsumeTest {
     private static final String LINES =
@@ -60,7 +60,7 @@ class ProduceAndConsumeTest {
         int code = BraidCommand.run(
                 console.console(),
                 config -> {
-                    throw new AssertionError("no node is to be started");
+                    throw new AssertionError("unexpected attempt to start a node");
                 },
                 arguments.toArray(String[]::new));
         return new Run(code, console.out(), console.err());
@@ -75,7 +75,7 @@ class ProduceAndConsumeTest {
         "once, --property retries=0 --property enable.idempotence=false",
         "zstd, --compression zstd --property request.timeout.ms=9000",
     })
-    void everyLineComesBack(String topic, String options) {
+    void everyProducedLineIsConsumed(String topic, String options) {
         run("", "topics create " + topic + " --partitions 1");
 
         assertThat(run(LINES, "produce " + topic + " " + options))
@@ -87,7 +87,7 @@ class ProduceAndConsumeTest {
     }
 
     @Test
-    void linesWithAConditionAreWrittenTogetherOrNotAtAll() {
+    void conditionalAppendWritesAllLinesOrNone() {
         assertThat(run("placed\npaid\n", "produce order --if-end-is 0").code()).isZero();
 
         assertThat(run("shipped\nbilled\n", "produce order --if-end-is 1"))
@@ -98,7 +98,7 @@ class ProduceAndConsumeTest {
     }
 
     @Test
-    void aPartitionerIsNamedAsInKafka() {
+    void partitionerIsSelectedByKafkaClassName() {
         run("", "topics create turns --partitions 3");
 
         Run produced = run(
@@ -112,7 +112,7 @@ class ProduceAndConsumeTest {
     }
 
     @Test
-    void settingsWithoutEffectAreNamedAndTheRestIsDone() {
+    void unusedPropertiesOnlyCauseWarnings() {
         run("", "topics create named --partitions 1");
 
         Run produced = run("x\n", "produce named --property send.buffer.bytes=3 --property client.id=me");
@@ -158,7 +158,7 @@ class ProduceAndConsumeTest {
     }
 
     @Test
-    void wrongSettingsAreWrongUsage() {
+    void invalidPropertiesAreUsageErrors() {
         assertThat(run("x\n", "produce t --property linger.ms=soon"))
                 .isEqualTo(new Run(
                         ExitCode.USAGE,

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides changes to ACLs. Whether an ACL makes sense is checked by the broker beforehand. */
+/** Decides ACL changes. The broker validates each ACL beforehand. */
 final class AclDecisions {
     private AclDecisions() {}
 
@@ -22,7 +22,7 @@ final class AclDecisions {
     static Decision alter(Command.AlterAcls command, ClusterImage image) {
         if (command.acls().size() > Limits.MAX_ACLS_AT_ONCE) {
             return Decision.refused(CommandResult.failed(
-                    Errors.INVALID_REQUEST, "more than " + Limits.MAX_ACLS_AT_ONCE + " ACLs at once"));
+                    Errors.INVALID_REQUEST, "a request can change at most " + Limits.MAX_ACLS_AT_ONCE + " ACLs"));
         }
         Map<Place, AclGrant> changed = new LinkedHashMap<>();
         List<Item> items = new ArrayList<>();
@@ -34,8 +34,7 @@ final class AclDecisions {
                     && after.hosts().size() > before.hosts().size()) {
                 items.add(failed(
                         Errors.INVALID_REQUEST,
-                        "ACLs of " + place.principal() + " on one resource name at most " + Limits.MAX_ACL_HOSTS
-                                + " hosts: name a network"));
+                        "the ACLs of " + place.principal() + " on one resource can name at most " + Limits.MAX_ACL_HOSTS + " hosts; specify a network instead"));
             } else if (after.equals(before)) {
                 items.add(failed(command.present() ? Errors.DUPLICATE_RESOURCE : Errors.RESOURCE_NOT_FOUND, ""));
             } else {

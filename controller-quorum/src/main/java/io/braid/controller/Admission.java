@@ -5,27 +5,25 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the leading controller refuses before it is proposed: what other controllers may not be able to read, and a level of
- * {@code metadata.version} that it does not know itself. It may depend on the release, as decisions must not. Pure.
+ * The checks that the active controller applies before it proposes a command. It rejects commands that other
+ * controllers may be unable to read, and {@code metadata.version} levels that it does not support itself. Unlike
+ * decisions, these checks may depend on the release. Pure.
  */
 public final class Admission {
     private Admission() {}
 
-    /** The refusal; empty if the command may be proposed. */
+    /** Returns the rejection, or empty if the command may be proposed. */
     public static Optional<CommandResult> refusal(Command command, ClusterImage image) {
         boolean created = !image.clusterId().isEmpty();
         if (created && command.sinceMetadataVersion() > image.metadataVersion()) {
             return Optional.of(CommandResult.failed(
                     Errors.UNSUPPORTED_VERSION,
-                    command.getClass().getSimpleName() + " needs " + MetadataVersion.FEATURE + " "
-                            + command.sinceMetadataVersion() + ", the cluster is at " + image.metadataVersion()
-                            + ": once every node runs this release, raise it by braid features upgrade"));
+                    command.getClass().getSimpleName() + " requires " + MetadataVersion.FEATURE + " " + command.sinceMetadataVersion() + ", but the cluster is at " + image.metadataVersion() + "; once every node runs this release, run braid features upgrade"));
         }
         if (command instanceof Command.RaiseMetadataVersion raise && raise.metadataVersion() > MetadataVersion.LATEST) {
             return Optional.of(CommandResult.failed(
                     Errors.FEATURE_UPDATE_FAILED,
-                    MetadataVersion.FEATURE + " " + raise.metadataVersion() + ": this release knows "
-                            + MetadataVersion.MIN + " to " + MetadataVersion.LATEST));
+                    MetadataVersion.FEATURE + " " + raise.metadataVersion() + ": this release supports " + MetadataVersion.MIN + " to " + MetadataVersion.LATEST));
         }
         return Optional.empty();
     }

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides what concerns a broker's life: registration, fencing, producer ids. */
+/** Decides broker lifecycle commands: registration, fencing and producer id allocation. */
 final class BrokerDecisions {
     private BrokerDecisions() {}
 
     /**
-     * The broker epoch is the Raft index. Every shard the broker led gets a new epoch and no leader, since an epoch belongs to
-     * one incarnation and this one is fenced.
+     * Registers a broker, with the Raft index as its broker epoch. Every shard that the broker led gets a new leader
+     * epoch and no leader, because a leader epoch belongs to one incarnation and the new incarnation starts fenced.
      */
     static Decision register(Command.RegisterBroker command, ClusterImage image, long index) {
         Optional<BrokerImage> before = image.broker(command.brokerId());
@@ -46,7 +46,10 @@ final class BrokerDecisions {
         return new Decision(records, CommandResult.done(index));
     }
 
-    /** Whether the new incarnation has all that the old one wrote: it stopped cleanly, or only its process died. */
+    /**
+     * Returns whether the new incarnation has everything the old one wrote: the broker shut down cleanly, or only its
+     * process died.
+     */
     private static boolean keptItsLog(Command.RegisterBroker now, BrokerImage old) {
         boolean sameDisks = now.directoryIds().containsAll(old.directoryIds());
         boolean clean = now.cleanShutdownEpoch() == old.epoch();
@@ -116,14 +119,14 @@ final class BrokerDecisions {
         }
         long first = image.nextProducerId();
         if (first > Long.MAX_VALUE - Limits.PRODUCER_ID_BLOCK) {
-            return refused(Errors.UNKNOWN_SERVER_ERROR, "all producer ids are used up");
+            return refused(Errors.UNKNOWN_SERVER_ERROR, "producer ids are exhausted");
         }
         return new Decision(
                 List.of(new MetadataRecord.ProducerIdsAllocated(first + Limits.PRODUCER_ID_BLOCK)),
                 CommandResult.done(first));
     }
 
-    /** Empty if the epoch is that of the broker's registration, else the refusal. */
+    /** Returns a rejection unless the epoch matches the broker's registration. */
     static Optional<Decision> checkEpoch(ClusterImage image, int brokerId, long epoch) {
         Optional<BrokerImage> broker = image.broker(brokerId);
         if (broker.isEmpty()) {
@@ -133,11 +136,10 @@ final class BrokerDecisions {
                 ? Optional.empty()
                 : Optional.of(refused(
                         Errors.STALE_BROKER_EPOCH,
-                        "broker epoch " + epoch + " is not that of broker " + brokerId + ", which is "
-                                + broker.get().epoch()));
+                        "broker epoch " + epoch + " is stale: the epoch of broker " + brokerId + " is " + broker.get().epoch()));
     }
 
-    /** "" if every registered broker supports the metadata version, else which does not. */
+    /** Returns a message naming a registered broker that does not support the metadata version, or "" if all do. */
     static String whoCannot(short level, ClusterImage image) {
         for (BrokerImage broker : image.brokers()) {
             String problem = unsupported(broker.features(), level);
@@ -148,7 +150,7 @@ final class BrokerDecisions {
         return "";
     }
 
-    /** A broker that names no range for the feature is taken to support the first level only. */
+    /** A broker that reports no range for the feature is assumed to support only the first level. */
     private static String unsupported(List<FeatureRange> features, short level) {
         FeatureRange range = features.stream()
                 .filter(f -> f.name().equals(MetadataVersion.FEATURE))

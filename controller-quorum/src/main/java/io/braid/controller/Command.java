@@ -12,28 +12,31 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * What a controller is asked to do: one Raft entry each. Applying it is deterministic. What must be random (ids) is
- * chosen by whoever proposes it.
+ * A request to the controller, stored as one Raft entry. Applying a command is deterministic, so the proposer chooses
+ * any random values, such as ids.
  */
 public sealed interface Command {
-    /** Whether to answer as if it were applied, and change nothing. Such a command never becomes a Raft entry. */
+    /** Returns whether to compute the result without changing anything. Such a command never becomes a Raft entry. */
     default boolean validateOnly() {
         return false;
     }
 
-    /** The {@code metadata.version} from which on it may be proposed: a controller of an older release cannot read it. */
+    /**
+     * Returns the lowest {@code metadata.version} at which this command may be proposed. Controllers of older releases
+     * cannot read it.
+     */
     default short sinceMetadataVersion() {
         return MetadataVersion.MIN;
     }
 
-    /** The first command of a cluster. Once there is a cluster it changes nothing and succeeds. */
+    /** The first command of a cluster. If the cluster already exists, it succeeds without effect. */
     record CreateCluster(String clusterId, short metadataVersion) implements Command {
         public CreateCluster {
             Objects.requireNonNull(clusterId);
         }
     }
 
-    /** Lets newer formats be written. Refused while a registered broker does not support the level, and downwards. */
+    /** Enables newer formats. Rejected if it is a downgrade, or if a registered broker does not support the level. */
     record RaiseMetadataVersion(short metadataVersion, boolean validateOnly) implements Command {
         public RaiseMetadataVersion(short metadataVersion) {
             this(metadataVersion, false);
@@ -41,11 +44,11 @@ public sealed interface Command {
     }
 
     /**
-     * A new incarnation of a broker. {@link CommandResult#value} is its broker epoch. The broker is fenced until
-     * {@link UnfenceBroker}. Registering the same incarnation again changes nothing.
+     * Registers a new incarnation of a broker. {@link CommandResult#value} is its broker epoch. The broker stays fenced
+     * until {@link UnfenceBroker}. Registering the same incarnation again has no effect.
      *
-     * @param bootId of the machine's run, or "" when unknown
-     * @param cleanShutdownEpoch the broker epoch found in a clean-shutdown marker, or -1
+     * @param bootId the boot id of the machine, or "" if unknown
+     * @param cleanShutdownEpoch the broker epoch from the clean shutdown marker, or -1
      */
     record RegisterBroker(
             int brokerId,
@@ -67,16 +70,16 @@ public sealed interface Command {
         }
     }
 
-    /** The broker recovered its logs and may lead. */
+    /** Unfences a broker that has recovered its logs and may become a leader. */
     record UnfenceBroker(int brokerId, long brokerEpoch) implements Command {}
 
-    /** The broker is gone, or about to go: it leaves every in-sync set and leads nothing. */
+    /** Fences a broker that has failed or is shutting down. It leaves every ISR and loses all leadership. */
     record FenceBroker(int brokerId, long brokerEpoch) implements Command {}
 
-    /** The broker is gone for good. Refused while it is unfenced or still a replica of a shard. */
+    /** Removes a broker permanently. Rejected while the broker is unfenced or still has a replica. */
     record UnregisterBroker(int brokerId) implements Command {}
 
-    /** One item a topic, in order. A topic that is refused does not stop the others. */
+    /** Creates topics. The result has one item per topic, in order. A rejected topic does not affect the others. */
     record CreateTopics(List<NewTopic> topics, PoolPolicy policy, boolean validateOnly) implements Command {
         public CreateTopics {
             topics = List.copyOf(topics);
@@ -95,7 +98,7 @@ public sealed interface Command {
         }
     }
 
-    /** One item a topic, in order, with the name and id that were deleted. */
+    /** Deletes topics. The result has one item per topic, in order, with the deleted name and id. */
     record DeleteTopics(List<TopicRef> topics) implements Command {
         public DeleteTopics {
             topics = List.copyOf(topics);
@@ -103,9 +106,9 @@ public sealed interface Command {
     }
 
     /**
-     * Deletes topics in which there is nothing, and nothing can come: one item a topic, in order. The leader of each shard that has partitions
-     * of a topic has found it empty there and takes no writes for it. One that is led otherwise by now is refused with
-     * NOT_LEADER_OR_FOLLOWER, and will be whenever it is asked for again.
+     * Deletes topics that are empty and cannot receive records. The result has one item per topic, in order. The leader
+     * of each shard with partitions of the topic has verified that they are empty and blocks writes to them. If a
+     * leader has changed since, the topic is rejected with NOT_LEADER_OR_FOLLOWER, and so is every retry.
      */
     record DeleteEmptyTopics(List<EmptyTopic> topics) implements Command {
         public DeleteEmptyTopics {
@@ -118,24 +121,24 @@ public sealed interface Command {
         }
     }
 
-    /** A topic that is empty in all its shards, each under the leader of an epoch. */
+    /** A topic that is empty in all its shards, with the leader epochs under which that was verified. */
     record EmptyTopic(Uuid id, List<LedShard> shards) {
         public EmptyTopic {
             shards = List.copyOf(shards);
         }
     }
 
-    /** A shard under one leader. */
+    /** A shard at a specific leader epoch. */
     record LedShard(int shardId, int leaderEpoch) {}
 
-    /** One item a topic, in order. */
+    /** Adds partitions. The result has one item per topic, in order. */
     record CreatePartitions(List<NewPartitions> topics, boolean validateOnly) implements Command {
         public CreatePartitions {
             topics = List.copyOf(topics);
         }
     }
 
-    /** One item a resource, in order. A resource takes all of its changes or none. */
+    /** Alters configs. The result has one item per resource, in order. The changes to a resource are atomic. */
     record AlterConfigs(List<ConfigChange> changes, boolean validateOnly) implements Command {
         public AlterConfigs {
             changes = List.copyOf(changes);
@@ -159,8 +162,8 @@ public sealed interface Command {
     }
 
     /**
-     * Makes ACLs that are not there yet, or takes away those that are: one item an ACL, in order, DUPLICATE_RESOURCE or
-     * RESOURCE_NOT_FOUND where there was nothing to do.
+     * Creates or deletes ACLs. The result has one item per ACL, in order, with DUPLICATE_RESOURCE or RESOURCE_NOT_FOUND
+     * if there was nothing to do.
      */
     record AlterAcls(boolean present, List<AclBinding> acls) implements Command {
         public AlterAcls {
@@ -173,15 +176,18 @@ public sealed interface Command {
         }
     }
 
-    /** Gives a broker {@link Limits#PRODUCER_ID_BLOCK} producer ids; {@link CommandResult#value} is the first. */
+    /**
+     * Allocates {@link Limits#PRODUCER_ID_BLOCK} producer ids to a broker. {@link CommandResult#value} is the first id.
+     */
     record AllocateProducerIds(int brokerId, long brokerEpoch) implements Command {}
 
     /**
-     * A leader's change to the in-sync set of its shard, or a member that leaves the set by itself because its log cannot be
-     * relied on: then the set is the present one without the member, and if that led, another one is elected.
+     * Changes the ISR of a shard. Normally the leader sends it. A member whose log is unreliable also sends it to
+     * withdraw: the new ISR is then the current one without that member, and if the member was the leader, another is
+     * elected.
      *
-     * @param version the shard's version that the broker saw
-     * @param inSync the new set, each member with the incarnation that is in sync
+     * @param version the shard version that the broker saw
+     * @param inSync the new ISR, with the incarnation of each member that is in sync
      */
     record AlterShard(
             int brokerId, long brokerEpoch, int shardId, int leaderEpoch, int version, List<InSyncReplica> inSync)
@@ -192,8 +198,8 @@ public sealed interface Command {
     }
 
     /**
-     * As {@link AlterShard}, for several shards of one broker. One item a shard, in order, named by its id in decimals. A change that
-     * is refused does not stop the others.
+     * Like {@link AlterShard}, for several shards of one broker. The result has one item per shard, in order, named by
+     * its decimal id. A rejected change does not affect the others.
      */
     record AlterShards(int brokerId, long brokerEpoch, List<InSyncChange> changes) implements Command {
         public AlterShards {
@@ -205,14 +211,14 @@ public sealed interface Command {
             return MetadataVersion.IN_SYNC_ROUNDS;
         }
 
-        /** One of the changes as a command of its own. */
+        /** Returns one of the changes as a separate command. */
         AlterShard alone(InSyncChange change) {
             return new AlterShard(
                     brokerId, brokerEpoch, change.shardId(), change.leaderEpoch(), change.version(), change.inSync());
         }
     }
 
-    /** The in-sync set that a shard is to have; what the fields mean says {@link AlterShard}. */
+    /** The proposed ISR of a shard. See {@link AlterShard} for the fields. */
     record InSyncChange(int shardId, int leaderEpoch, int version, List<InSyncReplica> inSync) {
         public InSyncChange {
             inSync = List.copyOf(inSync);
@@ -220,11 +226,12 @@ public sealed interface Command {
     }
 
     /**
-     * Elects leaders, as ElectLeaders of Kafka does. One item a shard, named by its id in decimals: NONE where a leader was
-     * elected, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE, or
-     * UNKNOWN_TOPIC_OR_PARTITION where there is no such shard.
+     * Elects leaders, like Kafka's ElectLeaders. The result has one item per shard, named by its decimal id: NONE if a
+     * leader was elected, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE, or
+     * UNKNOWN_TOPIC_OR_PARTITION if the shard does not exist.
      *
-     * @param shardIds empty for all shards; then there are items only for those that need an election
+     * @param shardIds empty for all shards, in which case the result has items only for shards that need an
+     *     election
      */
     record ElectLeaders(Election election, List<Integer> shardIds) implements Command {
         public ElectLeaders {
@@ -233,11 +240,14 @@ public sealed interface Command {
         }
     }
 
-    /** Whom an election takes. The ids are those of Kafka's protocol, and stored. */
+    /** The election type. The ids match Kafka's protocol and are persisted. */
     enum Election {
-        /** The first of the replicas, if it is in sync. */
+        /** Elects the first replica if it is in sync. */
         PREFERRED((byte) 0),
-        /** Where nobody leads: an in-sync replica if one runs, else any that does, at the cost of acknowledged records. */
+        /**
+         * For a leaderless shard, elects a running in-sync replica, or else any running replica, which can lose
+         * acknowledged records.
+         */
         UNCLEAN((byte) 1);
 
         private final byte id;
@@ -251,9 +261,9 @@ public sealed interface Command {
         }
 
         /**
-         * The election with an id.
+         * Returns the election type with the given id.
          *
-         * @throws IllegalArgumentException if there is none
+         * @throws IllegalArgumentException if the id is unknown
          */
         public static Election of(byte id) {
             for (Election each : values()) {
@@ -268,8 +278,9 @@ public sealed interface Command {
     /**
      * Changes a pool of shards.
      *
-     * @param replicationFactor of all its shards from now on, not below the present one; 0 leaves it
-     * @param uncleanElection empty leaves it
+     * @param replicationFactor the new replication factor of all its shards, at least the current one; 0 for no
+     *     change
+     * @param uncleanElection empty for no change
      */
     record AlterPool(int poolId, int replicationFactor, Optional<Boolean> uncleanElection) implements Command {
         public AlterPool {
@@ -278,8 +289,8 @@ public sealed interface Command {
     }
 
     /**
-     * Moves shards to other brokers, or puts their replicas in another order. One item a shard, named by its id in decimals.
-     * A shard that is refused does not stop the others. A move takes the place of one that is under way.
+     * Moves shards to other brokers, or reorders their replicas. The result has one item per shard, named by its
+     * decimal id. A rejected shard does not affect the others. A new move replaces one in progress.
      */
     record MoveShards(List<ShardMove> moves) implements Command {
         public MoveShards {
@@ -292,14 +303,14 @@ public sealed interface Command {
         }
     }
 
-    /** Which brokers a shard is to be on in the end, the preferred leader first; as many as its pool's replication factor. */
+    /** The target replicas of a shard, preferred leader first. Their count must equal the pool's replication factor. */
     record ShardMove(int shardId, List<Integer> replicas) {
         public ShardMove {
             replicas = List.copyOf(replicas);
         }
     }
 
-    /** Whether a broker is to get no more replicas. */
+    /** Cordons or uncordons a broker. A cordoned broker gets no new replicas. */
     record CordonBroker(int brokerId, boolean cordoned) implements Command {
         @Override
         public short sinceMetadataVersion() {
@@ -307,10 +318,7 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Says which controllers there are to be. Refused with INVALID_UPDATE_VERSION unless {@code before} is what the image
-     * holds.
-     */
+    /** Sets the desired controllers. Rejected with INVALID_UPDATE_VERSION unless {@code before} matches the image. */
     record AlterControllers(List<ControllerImage> before, List<ControllerImage> after) implements Command {
         public AlterControllers {
             before = List.copyOf(before);
@@ -318,10 +326,10 @@ public sealed interface Command {
         }
     }
 
-    /** A member of an in-sync set, by incarnation (KIP-903). */
+    /** An ISR member, identified by its incarnation (KIP-903). */
     record InSyncReplica(int brokerId, long brokerEpoch) {}
 
-    /** A topic by name, or by id where the name is "". */
+    /** Identifies a topic by name, or by id if the name is "". */
     record TopicRef(String name, Uuid id) {
         public static TopicRef named(String name) {
             return new TopicRef(name, Uuid.ZERO_UUID);
@@ -332,6 +340,6 @@ public sealed interface Command {
         }
     }
 
-    /** How many partitions a topic is to have in all. */
+    /** The new total partition count of a topic. */
     record NewPartitions(String topic, int partitionCount) {}
 }

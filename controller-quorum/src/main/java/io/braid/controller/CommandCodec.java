@@ -253,7 +253,10 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** Format version, client, sequence, how many before it are unanswered, tagged fields, command. */
+    /**
+     * Encodes a proposal: format version, client, sequence, the number of earlier requests without a response, tagged
+     * fields, command.
+     */
     public static byte[] encode(Proposal proposal) {
         ByteWriter out = new ByteWriter();
         RequestId id = proposal.id();
@@ -267,9 +270,11 @@ public final class CommandCodec {
     }
 
     /**
-     * Reads a proposal.
+     * Decodes a proposal.
      *
-     * @throws MalformedException if the bytes are no proposal, or of a newer release ({@link UnknownFormatException}) */
+     * @throws MalformedException if the bytes are not a proposal, or come from a newer release
+     *     ({@link UnknownFormatException})
+     */
     public static Proposal decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.readVarint();
@@ -285,7 +290,7 @@ public final class CommandCodec {
             in.expectEnd();
             return proposal;
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("no proposal: " + e.getMessage(), e);
+            throw new MalformedException("malformed proposal: " + e.getMessage(), e);
         }
     }
 

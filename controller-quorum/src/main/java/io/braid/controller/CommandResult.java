@@ -6,13 +6,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What became of a command.
+ * The outcome of a command.
  *
- * @param error of the command as a whole; NONE also where single items failed
- * @param message "" when there is nothing to say
- * @param version the metadata version at which it shows in an image
- * @param value what the command says it is: a broker epoch, a first producer id; else 0
- * @param items one for each item of the command, in order; empty if the whole command failed or has no items
+ * @param error the error of the entire command; NONE even if individual items failed
+ * @param message the error message, or ""
+ * @param version the metadata version from which images reflect the command
+ * @param value a command-specific value, such as a broker epoch or the first producer id; otherwise 0
+ * @param items one per item of the command, in order; empty if the entire command failed or has no items
  */
 public record CommandResult(Errors error, String message, long version, long value, List<Item> items) {
     public CommandResult {
@@ -42,12 +42,12 @@ public record CommandResult(Errors error, String message, long version, long val
     }
 
     /**
-     * What became of one item.
+     * The outcome of one item.
      *
-     * @param name topic or resource
-     * @param id topic id, or zero
-     * @param partitionCount of the topic, or -1
-     * @param replicationFactor of the topic, or -1
+     * @param name the topic or resource name
+     * @param id the topic id, or zero
+     * @param partitionCount the topic's partition count, or -1
+     * @param replicationFactor the topic's replication factor, or -1
      */
     public record Item(Errors error, String message, String name, Uuid id, int partitionCount, int replicationFactor) {
         public Item {

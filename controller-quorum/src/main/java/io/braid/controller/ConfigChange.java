@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Changes to the configs of one resource. The broker checks keys and values beforehand.
+ * Changes to the configs of one resource. The broker validates keys and values beforehand.
  *
  * @param resourceType as in Kafka's {@code ConfigResource.Type}
- * @param resourceName the topic, the broker id in digits, "" for the default of all brokers, the group ...
- * @param replaceAll whether what is set and not named here is unset (AlterConfigs), or stays (IncrementalAlterConfigs)
- * @param operations at most one a key
+ * @param resourceName for example a topic, a group, a decimal broker id, or "" for the cluster-wide broker default
+ * @param replaceAll whether keys that are not listed are unset (AlterConfigs) or kept (IncrementalAlterConfigs)
+ * @param operations at most one per key
  */
 public record ConfigChange(byte resourceType, String resourceName, boolean replaceAll, List<Operation> operations) {
-    /** The resource type of client quotas; the name says whom they are for. Not one of Kafka's. */
+    /** The Braid-specific resource type of client quotas. The resource name identifies the quota entity. */
     public static final byte CLIENT_QUOTAS = 100;
 
     public ConfigChange {
@@ -38,23 +38,23 @@ public record ConfigChange(byte resourceType, String resourceName, boolean repla
         }
 
         /**
-         * The kind with an id.
+         * Returns the kind with the given id.
          *
-         * @throws IllegalArgumentException if there is none
+         * @throws IllegalArgumentException if the id is unknown
          */
         public static Kind of(byte id) {
             if (id < 0 || id >= values().length) {
-                throw new IllegalArgumentException("config operation " + id);
+                throw new IllegalArgumentException("unknown config operation " + id);
             }
             return values()[id];
         }
     }
 
     /**
-     * What is to be done with one key.
+     * An operation on one key.
      *
      * @param value "" for DELETE
-     * @param inherited for APPEND and SUBTRACT: the list they start from when the key is not set on the resource
+     * @param inherited for APPEND and SUBTRACT, the initial list if the key is not set on the resource
      */
     public record Operation(Kind kind, String key, String value, String inherited) {
         public static Operation set(String key, String value) {

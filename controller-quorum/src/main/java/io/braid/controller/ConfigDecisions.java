@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
-/** Decides changes to configs. What keys and values mean is checked by the broker beforehand. */
+/** Decides config changes. The broker validates keys and values beforehand. */
 final class ConfigDecisions {
     private ConfigDecisions() {}
 
@@ -71,10 +71,10 @@ final class ConfigDecisions {
                 .map(key -> "the value of " + key + " would be longer than " + Limits.MAX_CONFIG_VALUE + " bytes");
     }
 
-    /** What a view shows is part of what it is, and it shows no compacted topics. */
+    /** Rejects a change to a view's prefix, and rejects enabling compaction on a topic that a view covers. */
     private static Optional<String> checkViews(TopicImage topic, Map<String, String> after, ClusterImage image) {
         if (!Objects.equals(topic.configs().get(TopicImage.VIEW_OF), after.get(TopicImage.VIEW_OF))) {
-            return Optional.of(TopicImage.VIEW_OF + " is set when a topic is created, and stays as it is");
+            return Optional.of(TopicImage.VIEW_OF + " can be set only when a topic is created");
         }
         boolean begins = compacts(after) && !compacts(topic.configs());
         return topic.isView() || topic.internal() || !begins
@@ -85,18 +85,17 @@ final class ConfigDecisions {
                         .map(ConfigDecisions::notShown);
     }
 
-    /** Whether a topic with these settings of its own is compacted. */
+    /** Returns whether these topic-level configs enable compaction. */
     static boolean compacts(Map<String, String> configs) {
         return configs.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
-    /** Why a topic cannot be compacted. */
+    /** Returns the error message for a compacted topic that a view would cover. */
     static String notShown(TopicImage view) {
-        return "the view " + view.name() + " shows topics that begin with " + view.viewOf()
-                + ", and cannot show compacted ones";
+        return "the view " + view.name() + " covers topics that start with " + view.viewOf() + ", and cannot include compacted topics";
     }
 
-    /** Applies the operations; empty, or what is wrong with one of them. */
+    /** Applies the operations and returns the first problem, if any. */
     private static Optional<String> applyAll(List<ConfigChange.Operation> operations, Map<String, String> configs) {
         Set<String> keys = new HashSet<>();
         for (ConfigChange.Operation operation : operations) {
@@ -105,7 +104,7 @@ final class ConfigDecisions {
                 return Optional.of("more than one operation on " + key);
             }
             if (key.isEmpty() || operation.value().length() > Limits.MAX_CONFIG_VALUE) {
-                return Optional.of("the value of '" + key + "' is too long, or there is no key");
+                return Optional.of("the value of '" + key + "' is too long, or the key is empty");
             }
             switch (operation.kind()) {
                 case SET -> configs.put(key, operation.value());

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides which controllers there are to be. The leading one brings the Raft group in line with it afterwards. */
+/** Decides the desired set of controllers. The active controller then reconciles the Raft group with it. */
 final class ControllerDecisions {
     private ControllerDecisions() {}
 
@@ -17,7 +17,7 @@ final class ControllerDecisions {
             return Decision.refused(CommandResult.done(0));
         }
         if (!command.before().equals(image.controllers())) {
-            return refused(Errors.INVALID_UPDATE_VERSION, "the controllers changed meanwhile");
+            return refused(Errors.INVALID_UPDATE_VERSION, "the set of controllers was changed concurrently");
         }
         String problem = problem(command.after());
         return problem.isEmpty()
@@ -27,13 +27,13 @@ final class ControllerDecisions {
 
     private static String problem(List<ControllerImage> controllers) {
         if (controllers.isEmpty() || controllers.size() > Limits.MAX_CONTROLLERS) {
-            return "there can be 1 to " + Limits.MAX_CONTROLLERS + " controllers, not " + controllers.size();
+            return "the quorum must have 1 to " + Limits.MAX_CONTROLLERS + " controllers, not " + controllers.size();
         }
         Set<String> addresses = new HashSet<>();
         int before = -1;
         for (ControllerImage controller : controllers) {
             if (controller.nodeId() <= before) {
-                return "controllers are listed once each, by node id";
+                return "controllers must be unique and sorted by node id";
             }
             before = controller.nodeId();
             if (!addresses.add(controller.host() + ":" + controller.raftPort())) {

@@ -3,7 +3,7 @@ package io.braid.controller;
 import io.braid.image.MetadataRecord;
 import java.util.List;
 
-/** What a command comes to: what will have happened, and what to answer. */
+/** The outcome of deciding a command: the records to apply and the result to return. */
 record Decision(List<MetadataRecord> records, CommandResult result) {
     Decision {
         records = List.copyOf(records);

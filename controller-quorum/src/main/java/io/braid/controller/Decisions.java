@@ -5,7 +5,10 @@ import io.braid.image.MetadataRecord;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends a command to what decides it. Every decision is a pure function of command, image and Raft index. */
+/**
+ * Dispatches a command to the class that decides it. Every decision is a pure function of the command, the image and
+ * the Raft index.
+ */
 final class Decisions {
     private Decisions() {}
 
@@ -18,7 +21,7 @@ final class Decisions {
             return createCluster(create, image);
         }
         if (image.clusterId().isEmpty()) {
-            return Decision.refused(CommandResult.failed(Errors.INVALID_REQUEST, "the cluster was not created yet"));
+            return Decision.refused(CommandResult.failed(Errors.INVALID_REQUEST, "the cluster has not been created yet"));
         }
         if (command instanceof Command.RaiseMetadataVersion raise) {
             return raise(raise, image);
@@ -85,7 +88,7 @@ final class Decisions {
             return Decision.refused(CommandResult.done(0));
         }
         if (create.clusterId().isEmpty() || create.metadataVersion() < MetadataVersion.MIN) {
-            return Decision.refused(CommandResult.failed(Errors.INVALID_REQUEST, "no cluster id or metadata version"));
+            return Decision.refused(CommandResult.failed(Errors.INVALID_REQUEST, "the cluster id or metadata version is missing"));
         }
         return new Decision(
                 List.of(new MetadataRecord.ClusterCreated(create.clusterId(), create.metadataVersion())),
@@ -98,7 +101,7 @@ final class Decisions {
             return Decision.refused(CommandResult.done(level));
         }
         String problem = level < image.metadataVersion()
-                ? "it is " + image.metadataVersion() + " already and cannot be lowered"
+                ? "the level is already " + image.metadataVersion() + " and cannot be lowered"
                 : BrokerDecisions.whoCannot(level, image);
         return problem.isEmpty()
                 ? new Decision(List.of(new MetadataRecord.MetadataVersionRaised(level)), CommandResult.done(level))

@@ -17,10 +17,12 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Who is to lead a shard. Only running brokers lead, and but for an unclean election only those in sync. */
+/**
+ * Elects shard leaders. Only running brokers are eligible and, except in an unclean election, only in-sync replicas.
+ */
 final class Elections {
     private final ClusterImage image;
-    /** Brokers that run, or do not, although the image says otherwise. */
+    /** Overrides the image's view of whether a broker is running. */
     private final Map<Integer, Boolean> otherwise = new HashMap<>();
 
     private Elections(ClusterImage image) {
@@ -31,13 +33,13 @@ final class Elections {
         return new Elections(image);
     }
 
-    /** As the image will be once the broker is fenced. */
+    /** Treats the broker as already fenced. */
     Elections without(int brokerId) {
         otherwise.put(brokerId, false);
         return this;
     }
 
-    /** As the image will be once the broker is unfenced. */
+    /** Treats the broker as already unfenced. */
     Elections with(int brokerId) {
         otherwise.put(brokerId, true);
         return this;
@@ -54,7 +56,7 @@ final class Elections {
         return image.broker(brokerId).map(BrokerImage::cordoned).orElse(false);
     }
 
-    /** A leader and the in-sync set it begins with. */
+    /** A leader and its initial ISR. */
     record Elected(int leader, List<Integer> isr) {
         boolean found() {
             return leader != ShardImage.NO_LEADER;
@@ -62,8 +64,8 @@ final class Elections {
     }
 
     /**
-     * The first replica that is in sync and runs, if possible one that stays and is not cordoned; another one only where the
-     * pool says so; else nobody.
+     * Elects the first running in-sync replica, preferring one that is neither being removed nor cordoned. Falls back
+     * to an out-of-sync replica only if the pool allows unclean elections; otherwise the shard has no leader.
      */
     Elected elect(ShardImage shard, List<Integer> isr) {
         Elected clean = electCleanly(shard, isr);
@@ -72,7 +74,7 @@ final class Elections {
         return clean.found() || !unclean ? clean : electUnclean(shard, isr);
     }
 
-    /** As {@link #elect}, but nobody who is not in sync. */
+    /** Like {@link #elect}, but never elects an out-of-sync replica. */
     Elected electCleanly(ShardImage shard, List<Integer> isr) {
         int lastResort = ShardImage.NO_LEADER;
         for (int replica : shard.replicas()) {
@@ -87,8 +89,8 @@ final class Elections {
     }
 
     /**
-     * Who led last if it runs, else the first replica that does, but none that was about to get its first copy; alone in sync,
-     * since the others follow its log now.
+     * Elects the last known leader if it is running, or else the first running replica that is not still being added.
+     * The new leader is the only ISR member, because the others must now follow its log.
      */
     private Elected electUnclean(ShardImage shard, List<Integer> isr) {
         int last = shard.lastKnownLeader();
@@ -103,7 +105,7 @@ final class Elections {
         return new Elected(ShardImage.NO_LEADER, isr);
     }
 
-    /** Whether the preferred leader could take over. */
+    /** Returns whether the preferred leader could take over. */
     boolean unbalanced(ShardImage shard) {
         int preferred = shard.replicas().get(0);
         return shard.leader() != preferred
@@ -129,7 +131,7 @@ final class Elections {
         for (int id : command.shardIds()) {
             Optional<ShardImage> shard = image.shard(id);
             if (shard.isEmpty()) {
-                items.add(failed(id, Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no shard " + id));
+                items.add(failed(id, Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + id + " does not exist"));
             } else if (!seen.add(id)) {
                 items.add(failed(id, Errors.INVALID_REQUEST, "the request names the shard more than once"));
             } else {

@@ -2,13 +2,13 @@ package io.braid.controller;
 
 import io.braid.image.ClusterImage;
 
-/** What fencing a broker comes to. Pure. */
+/** Predicts the effect of fencing a broker. Pure. */
 public final class Fencing {
     private Fencing() {}
 
     /**
-     * Whether a {@link Command.FenceBroker} would change anything: the broker is unfenced, or it came back without having
-     * begun to serve and is still a member of in-sync sets, which would wait for it.
+     * Returns whether a {@link Command.FenceBroker} would change anything. It would if the broker is unfenced, or if it
+     * has registered again without starting to serve and is still in ISRs that would wait for it.
      */
     public static boolean changes(ClusterImage image, int brokerId) {
         return image.broker(brokerId).map(b -> !b.fenced()).orElse(false) || ShardDecisions.holdsBack(image, brokerId);

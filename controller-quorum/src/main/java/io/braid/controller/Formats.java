@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The binary formats of one kind of thing, commands or records. Each is written as type, version, fields, tagged
- * fields. A field that older releases may not skip takes a new version; a tagged field may be skipped. A value is written in
- * the oldest version that can say all of it: values that need a newer one come to be only once the finalised
- * metadata.version allows it.
+ * The binary formats of commands or of records. Each value is written as type, version, fields and tagged fields. Older
+ * releases may skip a tagged field; a field that they must not skip requires a new version. A value is written in the
+ * oldest version that can represent it, and values that need a newer version arise only once the finalized
+ * metadata.version allows them.
  *
  * @param <T> the sealed type
  */
@@ -24,7 +24,7 @@ final class Formats<T> {
             int type, int version, Predicate<T> fits, BiConsumer<ByteWriter, T> write, Function<ByteReader, T> read) {}
 
     private final String what;
-    /** By version, without gaps. */
+    /** Each list is indexed by version. */
     private final Map<Class<?>, List<Format<T>>> byClass = new HashMap<>();
 
     private final Map<Integer, List<Format<T>>> byType = new HashMap<>();
@@ -33,7 +33,7 @@ final class Formats<T> {
         this.what = what;
     }
 
-    /** A type in its version 0; types are never used again for something else. */
+    /** Registers version 0 of a type. Type ids are never reused. */
     <S extends T> Formats<T> add(
             int type,
             Class<S> of,
@@ -43,9 +43,9 @@ final class Formats<T> {
     }
 
     /**
-     * The next version of a type.
+     * Registers the next version of a type.
      *
-     * @param fits whether this version can say all of a value; the last version takes every value
+     * @param fits whether this version can represent a value; the last version must accept every value
      */
     <S extends T> Formats<T> add(
             int type,
@@ -62,7 +62,7 @@ final class Formats<T> {
                 readFields::apply);
         versions.add(format);
         if (byClass.putIfAbsent(of, versions) != null && byClass.get(of) != versions) {
-            throw new IllegalStateException(what + " type " + type + " twice");
+            throw new IllegalStateException("duplicate " + what + " type " + type);
         }
         return this;
     }
@@ -84,7 +84,11 @@ final class Formats<T> {
         throw new IllegalStateException("no format for " + value.getClass().getSimpleName());
     }
 
-    /** @throws MalformedException if the bytes are none of these, or of a newer release */
+    /**
+     * Reads one value.
+     *
+     * @throws MalformedException if the bytes match no format, or come from a newer release
+     */
     T read(ByteReader in) {
         int type = in.readVarint();
         int version = in.readVarint();

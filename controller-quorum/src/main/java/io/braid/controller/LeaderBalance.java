@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Leadership drifts to the brokers that stayed when another failed; it goes back once the other is in sync again. Pure; the
- * leading controller asks from time to time.
+ * Restores preferred leaders. When a broker fails, its leadership moves to the others; it moves back once the broker is
+ * in sync again. Pure; the active controller calls it periodically.
  */
 public final class LeaderBalance {
     private LeaderBalance() {}
 
-    /** Shards that a broker leads and another one, which is in sync and runs, is to lead. */
+    /** Returns the shards that a broker leads although their preferred leader is running and in sync. */
     public static Set<Integer> dueFrom(ClusterImage image, int leaderId) {
         Elections elections = Elections.of(image);
         return image.shards().stream()
@@ -24,7 +24,10 @@ public final class LeaderBalance {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** An election of the preferred leaders that are in sync, run, and do not lead; empty if there are none. */
+    /**
+     * Returns an election for all preferred leaders that are running and in sync but not leading, or empty if there are
+     * none.
+     */
     public static Optional<Command.ElectLeaders> due(ClusterImage image) {
         Elections elections = Elections.of(image);
         List<Integer> shards = new ArrayList<>();

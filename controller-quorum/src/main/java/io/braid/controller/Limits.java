@@ -1,28 +1,28 @@
 package io.braid.controller;
 
-/** Bounds of commands, checked before anything is proposed. */
+/** Limits on commands, checked before a command is proposed. */
 public final class Limits {
-    /** Bytes an encoded command may have: well below the 16 MiB at which the Raft log refuses an entry. */
+    /** The maximum size of an encoded command, well below the Raft log's limit of 16 MiB per entry. */
     public static final int MAX_COMMAND_BYTES = 8 << 20;
-    /** Partitions of a topic. */
+    /** The maximum number of partitions of a topic. */
     public static final int MAX_PARTITIONS = 10_000_000;
-    /** Keys set on one resource. */
+    /** The maximum number of config keys on one resource. */
     public static final int MAX_CONFIG_KEYS = 1_000;
-    /** Characters of a config value. */
+    /** The maximum length of a config value, in characters. */
     public static final int MAX_CONFIG_VALUE = 32_767;
-    /** ACLs that one command makes or takes away, as in Kafka. */
+    /** The maximum number of ACLs that one command creates or deletes, as in Kafka. */
     public static final int MAX_ACLS_AT_ONCE = 10_000;
-    /** Hosts that the ACLs of one principal on one resource name. */
+    /** The maximum number of hosts in the ACLs of one principal on one resource. */
     public static final int MAX_ACL_HOSTS = 1_000;
-    /** Producer ids given to a broker at once. */
+    /** The number of producer ids in one allocation. */
     public static final int PRODUCER_ID_BLOCK = 1_000;
-    /** Controllers, those included that are about to join. */
+    /** The maximum number of controllers, including those that are about to join. */
     public static final int MAX_CONTROLLERS = 15;
-    /** Brokers that may be registered. */
+    /** The maximum number of registered brokers. */
     public static final int MAX_BROKERS = 10_000;
-    /** Commands of one client that may be unanswered. */
+    /** The maximum number of commands in flight per client. */
     public static final int MAX_UNANSWERED = 256;
-    /** Clients whose results are kept. */
+    /** The maximum number of clients whose results are retained. */
     public static final int MAX_CLIENTS = 4_096;
 
     private Limits() {}

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The metadata state machine on its own, without a quorum or a disk: for tests of what stands on it, and tools.
- * Thread-safe; a command is applied by the calling thread before {@link #submit} returns.
+ * The metadata state machine without a quorum or a disk, for tools and for tests of the components that use it.
+ * Thread-safe; the calling thread applies a command before {@link #submit} returns.
  */
 public final class LocalController {
     private final Uuid client = new Uuid(0, 1);
@@ -17,7 +17,7 @@ public final class LocalController {
     private long index;
     private long sequence;
 
-    /** A cluster of one unfenced broker. */
+    /** Creates a cluster with one unfenced broker. */
     public static LocalController withOneBroker(int brokerId, String listener, String host, int port) {
         LocalController controller = new LocalController();
         controller.apply(new Command.CreateCluster("local", MetadataVersion.LATEST));
@@ -41,12 +41,11 @@ public final class LocalController {
         return epoch;
     }
 
-    /** Applies a command; the future is complete. */
+    /** Applies a command and returns a completed future. */
     public CompletableFuture<CommandResult> submit(Command command) {
         return CompletableFuture.completedFuture(apply(command));
     }
 
-    /** Applies a command. */
     public synchronized CommandResult apply(Command command) {
         Optional<CommandResult> refusal = Admission.refusal(command, state.image());
         if (refusal.isPresent()) {

@@ -10,14 +10,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Limits the heap that topics, configs, users, quotas and ACLs use. The leading controller checks commands before it
+ * Limits the heap that topics, configs, users, quotas and ACLs use. The active controller checks commands before it
  * proposes them, so replay and replication never fail, and controllers may have different limits. Thread-safe.
  */
 public final class MetadataBudget {
     /** The name of the setting, for error messages. */
     public static final String SETTING = "metadata.max.heap.percent";
 
-    /** Only commands that need permissions on the cluster may use the rest, so an administrator can still restrict a tenant. */
+    /**
+     * The share available to tenants. Only commands that require cluster permissions may use the rest, so an
+     * administrator can still restrict a tenant.
+     */
     private static final double TENANT_SHARE = 0.9;
 
     private static final byte GROUP_RESOURCE = 32;
@@ -65,7 +68,7 @@ public final class MetadataBudget {
                 : !(command instanceof Command.AlterAcls);
     }
 
-    /** Returns about the most that a command can add, without looking at the state. */
+    /** Estimates the most that a command can add, without reading the state. */
     private static long estimate(Command command) {
         if (command instanceof Command.CreateTopics create) {
             return create.topics().stream()

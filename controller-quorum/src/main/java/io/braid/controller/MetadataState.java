@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of the metadata state machine: the image, and which commands were applied. Immutable: {@link #apply} gives
- * the next state. The same on leader, follower and restart.
+ * The state of the metadata state machine: the image and the table of applied commands. Immutable; {@link #apply}
+ * returns the next state. The result is identical on the leader, on followers and after a restart.
  */
 public final class MetadataState {
     public static final MetadataState EMPTY = new MetadataState(ClusterImage.EMPTY, RequestTable.EMPTY);
@@ -29,13 +29,13 @@ public final class MetadataState {
         return requests;
     }
 
-    /** What applying gave. {@code records} is empty, and the image the same, if nothing changed. */
+    /** The outcome of applying a command. If nothing changed, {@code records} is empty and the image is the same. */
     public record Applied(MetadataState state, List<MetadataRecord> records, CommandResult result) {}
 
     /**
-     * Applies a committed command; one that was applied before gets its old result and changes nothing.
+     * Applies a committed command. A duplicate returns the original result and changes nothing.
      *
-     * @param index of its Raft entry, above the image's version
+     * @param index the index of the command's Raft entry, which is above the image's version
      */
     public Applied apply(long index, Proposal proposal) {
         Optional<CommandResult> known = requests.answer(proposal.id());
@@ -64,12 +64,12 @@ public final class MetadataState {
                 : requests.without(old.get().incarnation());
     }
 
-    /** The result a command would have now; for commands that are to be validated only. */
+    /** Returns the result that a command would have now, for validate-only commands. */
     public CommandResult preview(Command command) {
         return Decisions.decide(command, image, image.version() + 1).result().at(image.version());
     }
 
-    /** Whether all contents are equal. Costs a walk over everything. */
+    /** Compares all contents, which requires a full traversal. */
     @Override
     public boolean equals(Object other) {
         return other instanceof MetadataState that && image.equals(that.image) && requests.equals(that.requests);

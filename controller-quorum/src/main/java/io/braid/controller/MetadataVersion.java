@@ -3,31 +3,37 @@ package io.braid.controller;
 import io.braid.image.FeatureRange;
 import java.util.List;
 
-/** Levels of the feature {@code metadata.version}: which formats of records and commands may be written. */
+/**
+ * The levels of the {@code metadata.version} feature, which determine the record and command formats that may be
+ * written.
+ */
 public final class MetadataVersion {
-    /** Name of the feature. */
+    /** The name of the feature. */
     public static final String FEATURE = "metadata.version";
-    /** The first. */
+    /** The first level. */
     public static final short MIN = 1;
-    /** From here on shards move: records name the replicas that are added and removed, and brokers are cordoned. */
+    /**
+     * From this level on, shards can move: records list the replicas being added and removed, and brokers can be
+     * cordoned.
+     */
     public static final short SHARD_MOVES = 2;
-    /** From here on committed offsets and classic groups are written as Kafka lays them out. */
+    /** From this level on, committed offsets and classic groups are written in Kafka's record format. */
     public static final short KAFKA_GROUP_RECORDS = 3;
-    /** From here on {@code max.message.bytes} may be above 15 MiB, and batches are. */
+    /** From this level on, {@code max.message.bytes} and batches may exceed 15 MiB. */
     public static final short ANY_LARGEST_BATCH = 3;
-    /** From here on pools know how many replicas they are to have, and topics are laid evenly over the brokers. */
+    /** From this level on, pools have a target replication factor, and topics are spread evenly across brokers. */
     public static final short EVEN_PLACEMENT = 4;
-    /** From here on a broker changes the in-sync sets of many shards by one command. */
+    /** From this level on, a broker changes the ISRs of many shards with one command. */
     public static final short IN_SYNC_ROUNDS = 5;
-    /** From here on brokers tell each other of transactions. */
+    /** From this level on, brokers exchange transaction requests. */
     public static final short TRANSACTIONS = 6;
-    /** From here on there are ACLs, credentials and quotas. */
+    /** From this level on, ACLs, credentials and quotas are supported. */
     public static final short ACCESS = 7;
-    /** From here on there are rules and views by prefix, and places in a shard's log count records. */
+    /** From this level on, prefix rules and views are supported, and LSNs count records. */
     public static final short PREFIXES = 8;
-    /** From here on brokers serve clients that are connected to other brokers. */
+    /** From this level on, brokers serve clients that are connected to other brokers. */
     public static final short GATEWAYS = 8;
-    /** From here on brokers add up together what prefixes of topic names have stored. */
+    /** From this level on, brokers aggregate the stored bytes of topic prefixes. */
     public static final short STORED_LIMITS = 8;
     /** From this level on, a transaction can complete while one of its shards has no leader. */
     public static final short DEFERRED_MARKERS = 9;
@@ -43,12 +49,12 @@ public final class MetadataVersion {
     /** From this level on, controllers still recognize duplicate commands of a broker after it has restarted. */
     public static final short RESULTS_OUTLIVE_RESTARTS = 9;
 
-    /** The newest that this code can work with. */
+    /** The latest level that this release supports. */
     public static final short LATEST = DEFERRED_MARKERS;
 
     private MetadataVersion() {}
 
-    /** The features of this release, as a broker registers them. */
+    /** Returns the features of this release, as a broker registers them. */
     public static List<FeatureRange> supported() {
         return List.of(new FeatureRange(FEATURE, MIN, LATEST));
     }

@@ -17,10 +17,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides how shards move. A move adds the new replicas to the old ones; they catch up and join the in-sync set, which is
- * the leader's to change. The change that has the last of them in sync ends the move: the same record takes the lead off a
- * replica that leaves, and takes that out. So there are never fewer in-sync copies than before, and nothing but the
- * metadata need survive for a move to go on.
+ * Decides shard moves. A move first adds the new replicas to the old ones. They catch up, and the leader adds them to
+ * the ISR. The ISR change that adds the last of them completes the move: the same record removes the old replicas and,
+ * if one of them was the leader, elects another. The number of in-sync copies therefore never drops, and a move needs
+ * only the metadata to resume.
  */
 final class MoveDecisions {
     private final ClusterImage image;
@@ -48,7 +48,7 @@ final class MoveDecisions {
     private Item move(ShardMove move, List<MetadataRecord> records) {
         Optional<ShardImage> found = image.shard(move.shardId());
         if (found.isEmpty()) {
-            return failed(move, Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no shard " + move.shardId());
+            return failed(move, Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + move.shardId() + " does not exist");
         }
         ShardImage shard = found.get();
         String problem = problem(shard, move.replicas());
@@ -64,14 +64,14 @@ final class MoveDecisions {
                 return failed(
                         move,
                         Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                        "shard " + shard.id() + " would have no in-sync replica that runs");
+                        "shard " + shard.id() + " would have no running in-sync replica");
             }
             records.add(new ShardChanged(ended(ledBy(shard, moving, next), elections)));
         }
         return Item.done(Integer.toString(shard.id()), Uuid.ZERO_UUID);
     }
 
-    /** Why a shard cannot get these replicas; "" if it can. */
+    /** Returns why the target replicas are invalid for the shard, or "" if they are valid. */
     private String problem(ShardImage shard, List<Integer> target) {
         int factor =
                 image.pool(shard.poolId()).map(PoolImage::replicationFactor).orElse(target.size());
@@ -79,7 +79,7 @@ final class MoveDecisions {
             return "pool " + shard.poolId() + " has replication factor " + factor + ", not " + target.size();
         }
         if (new HashSet<>(target).size() < target.size()) {
-            return "a broker is named twice in " + target;
+            return "a broker appears twice in " + target;
         }
         List<Integer> had = shard.settledReplicas();
         for (int id : target) {
@@ -95,8 +95,8 @@ final class MoveDecisions {
     }
 
     /**
-     * The next version of a shard on its way to these replicas. What an earlier move has added and this one does not want
-     * is dropped, the leader too: it is for the caller to elect another.
+     * Returns the next version of a shard that is moving to the target replicas. Drops replicas that an earlier move
+     * added and the target omits, even the leader, in which case the caller must elect another.
      */
     static ShardImage towards(ShardImage shard, List<Integer> target) {
         List<Integer> had = shard.settledReplicas();
@@ -107,12 +107,15 @@ final class MoveDecisions {
         return shard.withReplicas(replicas, adding, removing);
     }
 
-    /** Whether all that a move adds is in sync. */
+    /** Returns whether the shard is moving and all replicas being added are in sync. */
     static boolean mayEnd(ShardImage shard) {
         return shard.moving() && shard.isr().containsAll(shard.adding());
     }
 
-    /** The same version of a shard after its move, if that is done and somebody is left who can lead; else as it is. */
+    /**
+     * Completes the shard's move without changing its version, provided that the new replicas are in sync and a leader
+     * remains. Otherwise returns the shard unchanged.
+     */
     static ShardImage ended(ShardImage shard, Elections elections) {
         if (!mayEnd(shard)) {
             return shard;
@@ -125,8 +128,8 @@ final class MoveDecisions {
     }
 
     /**
-     * A shard under a leader. The epoch grows if that is another, and also if a replica was taken out: its broker drops its
-     * log, so that a fetch of it that is still on its way must count for nothing should the broker be added again.
+     * Applies an election result. The leader epoch increases if the leader changes, and also if a replica was removed:
+     * that broker deletes its log, so any fetch it still has in flight must be ignored if the broker is added again.
      */
     private static ShardImage ledBy(ShardImage before, ShardImage now, Elections.Elected next) {
         boolean sameEpoch = next.leader() == before.leader() && now.replicas().containsAll(before.replicas());

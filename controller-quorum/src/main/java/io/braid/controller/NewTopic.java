@@ -8,12 +8,15 @@ import org.apache.kafka.common.Uuid;
 /**
  * A topic to create.
  *
- * @param id chosen at random by whoever proposes it
- * @param partitionCount {@link #DEFAULT_COUNT} for what the controllers have as their default, from metadata.version 4 on
- * @param replicationFactor {@link #DEFAULT_COUNT} for as many as there are brokers, up to 3; more come with more brokers
- * @param internal whether it is one of the cluster's own
- * @param compacted whether its effective cleanup policy compacts; with {@code internal} decides the class of its pool
- * @param configs what is set on the topic; checked by the broker beforehand
+ * @param id a random id, chosen by the proposer
+ * @param partitionCount the count, or from metadata.version 4 on, {@link #DEFAULT_COUNT} for the controller's
+ *     default
+ * @param replicationFactor the factor, or {@link #DEFAULT_COUNT} for the number of brokers up to 3, growing as
+ *     brokers join
+ * @param internal whether it is an internal topic
+ * @param compacted whether the effective cleanup policy includes compaction; together with {@code internal},
+ *     determines the pool class
+ * @param configs the topic-level configs, which the broker has validated
  */
 public record NewTopic(
         Uuid id,
@@ -23,7 +26,7 @@ public record NewTopic(
         boolean internal,
         boolean compacted,
         Configs configs) {
-    /** Leaves a number to the cluster. */
+    /** Selects the cluster's default. */
     public static final int DEFAULT_COUNT = -1;
 
     public NewTopic {
@@ -36,7 +39,7 @@ public record NewTopic(
         return new NewTopic(id, name, count, replicationFactor, internal, compacted, configs);
     }
 
-    /** An ordinary topic, compacted if its own configs say so. */
+    /** Creates an ordinary topic, which is compacted if its own configs enable compaction. */
     public static NewTopic of(
             Uuid id, String name, int partitionCount, int replicationFactor, Map<String, String> configs) {
         boolean compacted = configs.getOrDefault("cleanup.policy", "").contains("compact");

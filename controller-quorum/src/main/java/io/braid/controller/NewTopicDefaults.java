@@ -7,18 +7,22 @@ import io.braid.image.PoolImage;
 import java.util.Optional;
 
 /**
- * What the leading controller puts into topics to be created whose numbers nobody said, neither the client nor its broker.
+ * The defaults that the active controller applies to new topics when neither the client nor its broker specifies a
+ * value.
  *
- * @param partitions {@link NewTopic#DEFAULT_COUNT} where the controller's configuration does not say
- * @param replicationFactor likewise; the cluster's own topics have settings of their own
+ * @param partitions {@link NewTopic#DEFAULT_COUNT} if the controller's configuration does not set it
+ * @param replicationFactor the same for the replication factor; internal topics have separate settings
  */
 public record NewTopicDefaults(int partitions, int replicationFactor) {
-    /** More brokers than these do not give a topic more replicas by themselves. */
+    /** The highest replication factor that a topic gets by default, regardless of the number of brokers. */
     static final int MOST_REPLICAS = 3;
 
     public static final NewTopicDefaults NONE = new NewTopicDefaults(NewTopic.DEFAULT_COUNT, NewTopic.DEFAULT_COUNT);
 
-    /** How many replicas a topic gets now if neither a client nor a configuration says. */
+    /**
+     * Returns the replication factor that a topic would get now if neither the client nor a configuration specifies
+     * one.
+     */
     public static int replicationFactor(ClusterImage image) {
         if (image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT) {
             Optional<PoolImage> first = image.pools().stream()
@@ -33,7 +37,7 @@ public record NewTopicDefaults(int partitions, int replicationFactor) {
         return (int) Math.max(1, Math.min(MOST_REPLICAS, brokers));
     }
 
-    /** The command with these numbers; any other command as it is. */
+    /** Applies these defaults to a CreateTopics command. Returns any other command unchanged. */
     public Command in(Command command) {
         return command instanceof CreateTopics create && !equals(NONE)
                 ? new CreateTopics(

@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides what becomes of a pool of shards as a whole. */
+/** Decides changes that apply to an entire pool of shards. */
 final class PoolDecisions {
     private PoolDecisions() {}
 
     static Decision alter(Command.AlterPool command, ClusterImage image) {
         Optional<PoolImage> found = image.pool(command.poolId());
         if (found.isEmpty()) {
-            return refused(Errors.INVALID_REQUEST, "there is no pool " + command.poolId());
+            return refused(Errors.INVALID_REQUEST, "pool " + command.poolId() + " does not exist");
         }
         PoolImage pool = found.get();
         int factor = command.replicationFactor() == 0 ? pool.replicationFactor() : command.replicationFactor();
@@ -31,14 +31,12 @@ final class PoolDecisions {
         if (factor < pool.replicationFactor()) {
             return refused(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "pool " + pool.id() + " has replication factor " + pool.replicationFactor()
-                            + ", which can only grow");
+                    "pool " + pool.id() + " has replication factor " + pool.replicationFactor() + ", which cannot be decreased");
         }
         if (factor > pool.replicationFactor() && factor > running.size()) {
             return refused(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "replication factor " + factor + " needs as many brokers; " + running.size()
-                            + " are running and not cordoned");
+                    "replication factor " + factor + " requires that many brokers, but only " + running.size() + " are running and not cordoned");
         }
         boolean unclean = command.uncleanElection().orElse(pool.uncleanElection());
         List<MetadataRecord> records = new ArrayList<>();
@@ -54,7 +52,7 @@ final class PoolDecisions {
         return new Decision(records, CommandResult.done(0));
     }
 
-    /** Shards that wait for a leader get one now. */
+    /** Elects a leader for each leaderless shard of the pool. */
     private static void electUncleanly(ClusterImage altered, int poolId, List<MetadataRecord> records) {
         Elections elections = Elections.of(altered);
         for (ShardImage shard : altered.shards()) {
@@ -67,7 +65,7 @@ final class PoolDecisions {
         }
     }
 
-    /** Each shard takes the brokers that hold the fewest replicas of the pool so far, on other racks if there are any. */
+    /** Adds replicas to each shard on the brokers with the fewest replicas of the pool, preferring other racks. */
     private static void addReplicas(
             PoolImage pool, int factor, ClusterImage image, List<BrokerImage> running, List<MetadataRecord> records) {
         List<ShardImage> shards = new ArrayList<>();

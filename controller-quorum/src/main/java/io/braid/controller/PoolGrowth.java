@@ -13,20 +13,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a pool takes in brokers that came after it was made: shards are appended that prefer the new brokers for leaders, as
- * many for each as the others have on average. Placements that are recorded keep their modulus, so nothing moves; later
- * topics, and partitions that are added, are spread over all. A pool that was made when there were too few brokers gets the
- * replicas that it is to have by {@link #due}, which the leading controller asks.
+ * Extends a pool to brokers that joined after it was created. The pool gains shards whose preferred leaders are the new
+ * brokers, as many per broker as the existing brokers have on average. Recorded placements keep their modulus, so no
+ * data moves; new topics and added partitions are spread across all shards.
+ *
+ * <p>A pool that was created with too few brokers reaches its target replication factor through {@link #due}, which the
+ * active controller calls.
  */
 public final class PoolGrowth {
     private PoolGrowth() {}
 
     /**
-     * Appends shards for brokers that no shard of the pool prefers, if there are any.
+     * Appends shards for any brokers that are not the preferred leader of a shard in the pool.
      *
-     * @param running all unfenced brokers, by id
-     * @param records takes what changes
-     * @return the pool as it is then
+     * @param running all unfenced brokers, sorted by id
+     * @param records receives the resulting records
+     * @return the pool after the change
      */
     static PoolImage grow(PoolImage pool, ClusterImage image, List<BrokerImage> running, List<MetadataRecord> records) {
         BitSet preferred = new BitSet();
@@ -58,18 +60,21 @@ public final class PoolGrowth {
         return pool.withShards(index);
     }
 
-    /** A shard without a log yet: all of its replicas are in sync, the first one leads. */
+    /** Creates an empty shard. All replicas are in sync, and the first one is the leader. */
     static ShardImage newShard(int poolId, int index, List<Integer> replicas) {
         return newShard(poolId, index, replicas, replicas);
     }
 
-    /** A shard without a log yet; the first of the replicas that run leads. */
+    /** Creates an empty shard. The running replicas are in sync, and the first of them is the leader. */
     static ShardImage newShard(int poolId, int index, List<Integer> replicas, List<Integer> running) {
         int leader = running.get(0);
         return new ShardImage(ShardImage.id(poolId, index), replicas, running, leader, 0, 0, leader);
     }
 
-    /** A pool that is to have more replicas, and for which there are brokers now; empty if there is none. */
+    /**
+     * Returns a command that adds replicas to a pool below its target replication factor, if there are now brokers for
+     * them.
+     */
     public static Optional<Command.AlterPool> due(ClusterImage image) {
         long running =
                 image.brokers().stream().filter(BrokerImage::takesReplicas).count();

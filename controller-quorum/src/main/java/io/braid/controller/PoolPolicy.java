@@ -1,10 +1,10 @@
 package io.braid.controller;
 
 /**
- * How a pool is made when the first topic needs one.
+ * The parameters for creating a pool when the first topic needs it.
  *
  * @param shardsPerPool 0 for the default: {@link #SHARDS_ON_ONE_BROKER} or {@link #SHARDS_ON_SEVERAL}
- * @param minBrokers how many unfenced brokers a pool waits for, if it is to have a replication factor above 1
+ * @param minBrokers the number of unfenced brokers required to create a pool with a replication factor above 1
  */
 public record PoolPolicy(int shardsPerPool, int minBrokers) {
     public static final int SHARDS_ON_ONE_BROKER = 16;

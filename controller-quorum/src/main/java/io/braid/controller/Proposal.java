@@ -2,7 +2,7 @@ package io.braid.controller;
 
 import java.util.Objects;
 
-/** A command under its request id: what a Raft entry holds. */
+/** A command with its request id: the content of a Raft entry. */
 public record Proposal(RequestId id, Command command) {
     public Proposal {
         Objects.requireNonNull(id);

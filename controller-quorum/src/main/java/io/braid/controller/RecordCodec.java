@@ -27,7 +27,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import java.util.List;
 
-/** The binary format of records, as in docs/internals/on-disk-format.md. */
+/** The binary format of records, as described in docs/internals/on-disk-format.md. */
 public final class RecordCodec {
     private static final Formats<MetadataRecord> FORMATS = new Formats<MetadataRecord>("record")
             .add(
@@ -168,12 +168,14 @@ public final class RecordCodec {
     /**
      * Reads a record.
      *
-     * @throws MalformedException if the bytes are no record, or of a newer release ({@link UnknownFormatException}) */
+     * @throws MalformedException if the bytes are not a record, or come from a newer release
+     *     ({@link UnknownFormatException})
+     */
     public static MetadataRecord read(ByteReader in) {
         return FORMATS.read(in);
     }
 
-    /** Count, then the records. */
+    /** Writes the count, then the records. */
     public static void writeAll(ByteWriter out, List<MetadataRecord> records) {
         out.writeList(records, RecordCodec::write);
     }

@@ -11,27 +11,27 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The replica sets of a pool's shards. Leaders go round; the followers of the shards that one broker leads are shifted
- * by one at each round, so that those shards fail over to all the others. A shard's replicas are on different racks as
- * far as there are enough.
+ * Assigns replicas to the shards of a pool. Leaders are assigned round-robin. The followers shift by one in each round,
+ * so the shards that one broker leads fail over to all other brokers. The replicas of a shard are on different racks if
+ * there are enough racks.
  */
 final class ReplicaPlacement {
     private ReplicaPlacement() {}
 
     /**
-     * The replicas of the shard with an index, leader first.
+     * Returns the replicas of the shard at an index, leader first.
      *
-     * @param brokers at least {@code replicationFactor} of them, in the order of their ids
+     * @param brokers at least {@code replicationFactor} brokers, sorted by id
      */
     static List<Integer> replicas(List<BrokerImage> brokers, int replicationFactor, int shard) {
         return replicas(brokers, replicationFactor, shard % brokers.size(), shard / brokers.size());
     }
 
     /**
-     * The replicas of the shards of a new pool, leaders first. Where racks leave too little choice for the followers to go round
-     * by themselves, those come first that follow the fewest of the shards whose leaders make one round.
+     * Returns the replicas of each shard of a new pool, leader first. If brokers share racks, plain rotation would be
+     * uneven, so the brokers that follow the fewest shards in the current round of leaders are preferred.
      *
-     * @param brokers at least {@code replicationFactor} of them, in the order of their ids
+     * @param brokers at least {@code replicationFactor} brokers, sorted by id
      */
     static List<List<Integer>> evenly(List<BrokerImage> brokers, int replicationFactor, int shards) {
         boolean racked = brokers.stream().map(ReplicaPlacement::rack).distinct().count() < brokers.size();
@@ -57,10 +57,10 @@ final class ReplicaPlacement {
     }
 
     /**
-     * The replicas of a shard, leader first.
+     * Returns the replicas of a shard, leader first.
      *
-     * @param leader index in {@code brokers}
-     * @param round how many shards this broker leads already
+     * @param leader the leader's index in {@code brokers}
+     * @param round the number of shards that this broker already leads
      */
     static List<Integer> replicas(List<BrokerImage> brokers, int replicationFactor, int leader, int round) {
         List<Integer> chosen = new ArrayList<>(replicationFactor);
@@ -69,10 +69,10 @@ final class ReplicaPlacement {
     }
 
     /**
-     * More replicas for a shard, after those it has.
+     * Appends replicas to a shard's existing ones.
      *
-     * @param candidates those wanted most first
-     * @param all every registered broker, for the racks of the replicas there are
+     * @param candidates the candidate brokers, best first
+     * @param all all registered brokers, to look up the racks of the existing replicas
      */
     static List<Integer> extended(
             List<Integer> replicas, int replicationFactor, List<BrokerImage> candidates, Iterable<BrokerImage> all) {
@@ -102,7 +102,7 @@ final class ReplicaPlacement {
         }
     }
 
-    /** The leader, then the others from one on that moves by one at each round; made up as they are looked at. */
+    /** The leader, followed by the other brokers rotated by one per round. Elements are computed on access. */
     private static final class Candidates extends AbstractList<BrokerImage> {
         private final List<BrokerImage> brokers;
         private final int leader;

@@ -4,12 +4,12 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Names a command for exactly-once application. A client numbers its commands 0, 1, 2 ... and sends each again under
- * the same number until it is answered.
+ * Identifies a command so that it is applied exactly once. A client numbers its commands consecutively from 0, and
+ * resends each with the same number until it gets a response.
  *
- * @param client at random, one for each run of a process
- * @param sequence of the command
- * @param answeredBelow every lower sequence has been answered, so that its result may be forgotten
+ * @param client a random id, unique to each run of a process
+ * @param sequence the number of the command
+ * @param answeredBelow the client has the responses for all lower sequences, so their results may be discarded
  */
 public record RequestId(Uuid client, long sequence, long answeredBelow) {
     public RequestId {

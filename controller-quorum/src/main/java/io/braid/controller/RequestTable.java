@@ -11,9 +11,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Which commands were applied, and with what result, so that a command sent twice is applied once (client sessions,
- * Ongaro's dissertation 6.3). Immutable. Bounded: a client says which results it has, may have at most
- * {@link Limits#MAX_UNANSWERED} others, and of all clients those heard of last are kept.
+ * The results of applied commands, so that a duplicate is applied only once (client sessions, section 6.3 of Ongaro's
+ * dissertation). Immutable. The table is bounded: a client acknowledges the results it has received and may have at
+ * most {@link Limits#MAX_UNANSWERED} others, and only the most recently active clients are retained.
  */
 final class RequestTable {
     static final RequestTable EMPTY = new RequestTable(HashTrie.empty(new ByClient()));
@@ -25,11 +25,11 @@ final class RequestTable {
     }
 
     /**
-     * What is kept of one client.
+     * The retained state of one client.
      *
-     * @param answeredBelow a command below it is never applied again
-     * @param lastIndex of its newest applied command
-     * @param answers by sequence, ascending, all at or above {@code answeredBelow}
+     * @param answeredBelow commands below this sequence are never applied again
+     * @param lastIndex the Raft index of the client's latest applied command
+     * @param answers the results in ascending order of sequence, all at or above {@code answeredBelow}
      */
     record Client(Uuid id, long answeredBelow, long lastIndex, List<Answer> answers) {
         Client {
@@ -39,11 +39,11 @@ final class RequestTable {
 
     record Answer(long sequence, CommandResult result) {}
 
-    /** What to answer without applying the command, because it was applied before or must not be. */
+    /** Returns a result without applying the command if the command is a duplicate or must be rejected. */
     Optional<CommandResult> answer(RequestId id) {
         if (id.sequence() - id.answeredBelow() >= Limits.MAX_UNANSWERED) {
             return Optional.of(CommandResult.failed(
-                    Errors.INVALID_REQUEST, "a client may have " + Limits.MAX_UNANSWERED + " unanswered commands"));
+                    Errors.INVALID_REQUEST, "a client can have at most " + Limits.MAX_UNANSWERED + " commands in flight"));
         }
         Client client = clients.get(id.client());
         if (client == null) {
@@ -51,7 +51,7 @@ final class RequestTable {
         }
         if (id.sequence() < client.answeredBelow()) {
             return Optional.of(CommandResult.failed(
-                    Errors.INVALID_REQUEST, "the client has given this command up or has its result"));
+                    Errors.INVALID_REQUEST, "the client has already abandoned this command or received its result"));
         }
         return client.answers().stream()
                 .filter(answer -> answer.sequence() == id.sequence())
@@ -59,7 +59,7 @@ final class RequestTable {
                 .findFirst();
     }
 
-    /** The table after a command was applied. */
+    /** Returns the table with the result of an applied command. */
     RequestTable with(RequestId id, CommandResult result, long index) {
         Client before = clients.get(id.client());
         long answeredBelow = Math.max(id.answeredBelow(), before == null ? 0 : before.answeredBelow());
@@ -81,7 +81,7 @@ final class RequestTable {
         return new RequestTable(edit.done());
     }
 
-    /** The table without a client that will never be heard of again. */
+    /** Returns the table without a client that will send no more commands. */
     RequestTable without(Uuid client) {
         Client gone = clients.get(client);
         if (gone == null) {
@@ -92,7 +92,7 @@ final class RequestTable {
         return new RequestTable(edit.done());
     }
 
-    /** Half of them at once, so that the search for the oldest is rare. */
+    /** Evicts the older half of the clients, so that the sort is rarely needed. */
     private void forgetOldest(HashTrie.Edit<Uuid, Client> edit) {
         List<Client> all = new ArrayList<>();
         clients.forEach(all::add);

@@ -7,7 +7,7 @@ import io.braid.protocol.message.MalformedException;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The binary format of results: in snapshots, and on the way to a broker. */
+/** The binary format of command results, in snapshots and in responses to brokers. */
 public final class ResultCodec {
     private static final int VERSION = 0;
 
@@ -26,7 +26,7 @@ public final class ResultCodec {
     /**
      * Reads a result.
      *
-     * @throws MalformedException if the bytes are no result
+     * @throws MalformedException if the bytes are not a result
      */
     public static CommandResult read(ByteReader in) {
         int version = in.readVarint();

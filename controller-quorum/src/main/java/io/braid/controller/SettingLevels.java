@@ -4,18 +4,22 @@ import io.braid.image.TopicImage;
 import java.util.Set;
 
 /**
- * Values of settings that brokers of older releases refuse to read, and with them all settings of the topic: from which level of {@code metadata.version}
- * on there is none of those. Stateless.
+ * The lowest {@code metadata.version} at which every broker can parse a config value. Brokers of older releases reject
+ * some values, and with them all configs of the topic. Stateless.
  */
 final class SettingLevels {
     private static final Set<String> LARGEST_BATCH = Set.of("max.message.bytes", "message.max.bytes");
 
-    /** The largest value below {@link MetadataVersion#ANY_LARGEST_BATCH}. */
+    /** The largest value allowed below {@link MetadataVersion#ANY_LARGEST_BATCH}. */
     private static final int LARGEST_BATCH_BEFORE = 15 << 20;
 
     private SettingLevels() {}
 
-    /** @param value as a client gave it; one that is no number is for others to refuse */
+    /**
+     * Returns the required level.
+     *
+     * @param value the value as the client sent it; a non-numeric value is rejected elsewhere
+     */
     static short since(String key, String value) {
         if (key.equals(TopicImage.VIEW_OF)) {
             return MetadataVersion.PREFIXES;

@@ -23,7 +23,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 
-/** The parts that commands and records have in common. */
+/** Codecs for the fields that commands and records share. */
 final class Shapes {
     private Shapes() {}
 
@@ -38,7 +38,7 @@ final class Shapes {
     static Configs readConfigs(ByteReader in) {
         int count = in.readVarint();
         if (count < 0 || count > in.remaining()) {
-            throw new MalformedException("more configs than bytes: " + count);
+            throw new MalformedException("config count " + count + " exceeds the remaining bytes");
         }
         if (count == 0) {
             return Configs.EMPTY;
@@ -125,7 +125,7 @@ final class Shapes {
                 in.readSignedInt());
     }
 
-    /** A shard with the replicas that a move adds and removes. */
+    /** Writes a shard, including the replicas that a move is adding and removing. */
     static void writeMovingShard(ByteWriter out, ShardImage shard) {
         writeShard(out, shard);
         out.writeList(shard.adding(), ByteWriter::writeVarint);
@@ -188,7 +188,7 @@ final class Shapes {
                         new HostRights(HostPattern.of(from.readString()), from.readVarint(), from.readVarint())));
     }
 
-    /** One ACL: its resource, principal, host, operation and permission. */
+    /** Writes one ACL: its resource, principal, host, operation and permission. */
     static void writeAcl(ByteWriter out, AclBinding acl) {
         writeResource(out, ResourceName.of(acl.pattern()));
         out.writeString(acl.entry().principal());

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides who leads a shard and who is in sync. */
+/** Decides the leader and the ISR of shards. */
 final class ShardDecisions {
     private ShardDecisions() {}
 
-    /** A broker was fenced: it leaves every in-sync set but where it is the last, and leads nothing. */
+    /** Removes a fenced broker from leadership and from every ISR in which it is not the last member. */
     static List<MetadataRecord> onFenced(ClusterImage image, Integer brokerId) {
         Elections elections = Elections.of(image).without(brokerId);
         List<MetadataRecord> records = new ArrayList<>();
@@ -32,14 +32,17 @@ final class ShardDecisions {
         return records;
     }
 
-    /** Whether fencing the broker, which may be fenced already, would change any shard. */
+    /** Returns whether fencing the broker, which may already be fenced, would change any shard. */
     static boolean holdsBack(ClusterImage image, Integer brokerId) {
         return image.shards().stream()
                 .anyMatch(s ->
                         s.leader() == brokerId || (s.isr().size() > 1 && s.isr().contains(brokerId)));
     }
 
-    /** A broker recovered: of the shards that nobody leads it leads those where it is in sync, or where the pool lets it. */
+    /**
+     * Elects a recovered broker for the leaderless shards in which it is in sync, or whose pool allows unclean
+     * elections.
+     */
     static List<MetadataRecord> onUnfenced(ClusterImage image, Integer brokerId) {
         Elections elections = Elections.of(image).with(brokerId);
         List<MetadataRecord> records = new ArrayList<>();
@@ -53,8 +56,9 @@ final class ShardDecisions {
     }
 
     /**
-     * A broker came back as another incarnation. It stays in sync where it shows that it kept its log, and where nobody else
-     * ever had a copy; elsewhere it has to catch up first. Where it was the last member it is remembered as that.
+     * Handles a new incarnation of a broker. The broker stays in an ISR if it has kept its log, or if no other broker
+     * ever had a copy; otherwise it must catch up first. If it was the last ISR member, it is recorded as the last
+     * known leader.
      */
     static List<MetadataRecord> onNewIncarnation(ClusterImage image, Integer brokerId, boolean keptItsLog) {
         Elections elections = Elections.of(image).without(brokerId);
@@ -86,7 +90,7 @@ final class ShardDecisions {
         }
         Optional<ShardImage> found = image.shard(command.shardId());
         if (found.isEmpty()) {
-            return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no shard " + command.shardId());
+            return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
         }
         ShardImage shard = found.get();
         if (command.leaderEpoch() > shard.leaderEpoch()) {
@@ -111,7 +115,7 @@ final class ShardDecisions {
         return new Decision(List.of(new ShardChanged(now)), CommandResult.done(now.version()));
     }
 
-    /** Each change is decided as if it came alone: shards do not depend on each other. */
+    /** Decides each change independently, because shards do not depend on each other. */
     static Decision alter(Command.AlterShards command, ClusterImage image) {
         Optional<Decision> stale = BrokerDecisions.checkEpoch(image, command.brokerId(), command.brokerEpoch());
         if (stale.isPresent()) {
@@ -136,15 +140,16 @@ final class ShardDecisions {
         return command.inSync().stream().map(Command.InSyncReplica::brokerId).toList();
     }
 
-    /** Whether a member takes itself out of the set, and does nothing else. */
+    /** Returns whether the change only removes the sender from the ISR. */
     private static boolean leaves(Command.AlterShard command, ShardImage shard) {
         return shard.isr().contains(command.brokerId())
                 && Set.copyOf(members(command)).equals(Set.copyOf(without(shard.isr(), command.brokerId())));
     }
 
     /**
-     * A member cannot be relied on any more. If it led, another one leads at once, or when it runs again. If it was the last, nobody
-     * leads before an unclean election is asked for, unless the pool allows one.
+     * Removes an unreliable member from the ISR. If it was the leader, another member takes over immediately, or as
+     * soon as one is running. If it was the last member, the shard has no leader until an unclean election is
+     * requested, unless the pool allows unclean elections.
      */
     private static ShardImage withdrawn(ShardImage shard, int brokerId, ClusterImage image) {
         List<Integer> isr = without(shard.isr(), brokerId);
@@ -166,8 +171,7 @@ final class ShardDecisions {
                     || broker.get().epoch() != member.brokerEpoch()) {
                 return Optional.of(refused(
                         Errors.INELIGIBLE_REPLICA,
-                        "broker " + member.brokerId() + " in epoch " + member.brokerEpoch()
-                                + " cannot be in sync for shard " + shard.id()));
+                        "broker " + member.brokerId() + " with epoch " + member.brokerEpoch() + " is not eligible for the ISR of shard " + shard.id()));
             }
         }
         return seen.contains(shard.leader()) || leaves(command, shard)
@@ -175,7 +179,11 @@ final class ShardDecisions {
                 : Optional.of(refused(Errors.INVALID_REQUEST, "the leader must be in sync"));
     }
 
-    /** @param brokerId as an object, since this is asked of every shard there is */
+    /**
+     * Returns whether the broker leads the shard or is in its ISR.
+     *
+     * @param brokerId boxed once by the caller, since this runs for every shard
+     */
     private static boolean concerns(ShardImage shard, Integer brokerId) {
         return shard.leader() == brokerId || shard.isr().contains(brokerId);
     }
@@ -184,7 +192,12 @@ final class ShardDecisions {
         return isr.stream().filter(id -> id != brokerId).toList();
     }
 
-    /** @param leaderGone whether another leader is to be elected, in a new epoch if there is one or was one */
+    /**
+     * Adds a record if the shard changes.
+     *
+     * @param leaderGone whether to elect a new leader, which starts a new epoch unless the shard is leaderless both
+     *     before and after
+     */
     private static void addIfChanged(
             List<MetadataRecord> records,
             ShardImage shard,

@@ -21,8 +21,8 @@ import io.braid.protocol.message.MalformedException;
 import java.util.function.Consumer;
 
 /**
- * A snapshot as a sequence of chunks: a header, chunks of records that build the image, chunks of results that are kept,
- * and an end that says how many records there were. Where chunks are stored or sent, they are framed and checked there.
+ * Encodes a snapshot as a sequence of chunks: a header, the records that build the image, the retained command results,
+ * and a trailer with the record count. The layer that stores or sends the chunks frames and verifies them.
  */
 public final class SnapshotCodec {
     private static final int FORMAT_VERSION = 0;
@@ -35,12 +35,12 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Encodes all of the state. */
+    /** Encodes the entire state. */
     public static void encode(MetadataState state, Consumer<byte[]> chunks) {
         new Encoder(chunks).encode(state);
     }
 
-    /** Encodes an image, for a broker. */
+    /** Encodes only an image, for a broker. */
     public static void encode(ClusterImage image, Consumer<byte[]> chunks) {
         encode(new MetadataState(image, RequestTable.EMPTY), chunks);
     }
@@ -116,7 +116,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Builds a state from the chunks of a snapshot, given in order. Owned by one thread. */
+    /** Rebuilds a state from the chunks of a snapshot, which must arrive in order. Owned by one thread. */
     public static final class Decoder {
         private final ImageBuilder image = ClusterImage.EMPTY.edit();
         private RequestTable requests = RequestTable.EMPTY;
@@ -126,9 +126,10 @@ public final class SnapshotCodec {
         private long records;
 
         /**
-         * Takes the next chunk.
+         * Decodes the next chunk.
          *
-         * @throws MalformedException if it is no chunk of a snapshot, or of a newer release */
+         * @throws MalformedException if it is not a snapshot chunk, or comes from a newer release
+         */
         public void accept(byte[] chunk) {
             ByteReader in = new ByteReader(chunk);
             while (in.remaining() > 0) {
@@ -141,15 +142,15 @@ public final class SnapshotCodec {
                     case RECORD -> record(in);
                     case CLIENT -> client(in);
                     case END -> end(in);
-                    default -> throw new UnknownFormatException("part of a snapshot", kind, FORMAT_VERSION);
+                    default -> throw new UnknownFormatException("snapshot section", kind, FORMAT_VERSION);
                 }
             }
         }
 
-        /** The state, once the last chunk was accepted. */
+        /** Returns the state. Call it after the last chunk. */
         public MetadataState finish() {
             if (!ended) {
-                throw new MalformedException("a snapshot ends too early");
+                throw new MalformedException("the snapshot is truncated");
             }
             return new MetadataState(image.build(version), requests);
         }
@@ -169,7 +170,7 @@ public final class SnapshotCodec {
             try {
                 record.applyTo(image);
             } catch (IllegalStateException e) {
-                throw new MalformedException("a snapshot contradicts itself: " + e.getMessage(), e);
+                throw new MalformedException("the snapshot is inconsistent: " + e.getMessage(), e);
             }
             records++;
         }
@@ -187,7 +188,7 @@ public final class SnapshotCodec {
             long expected = in.readVarlong();
             in.skipTaggedFields();
             if (expected != records) {
-                throw new MalformedException("a snapshot has " + records + " records of " + expected);
+                throw new MalformedException("the snapshot has " + records + " records, but " + expected + " were expected");
             }
             ended = true;
         }

@@ -27,31 +27,34 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides one CreateTopics command: names, counts, and the pool of each topic, which is made when the first needs it. */
+/**
+ * Decides one CreateTopics command: validates names and counts, and chooses each topic's pool, creating it if
+ * necessary.
+ */
 final class TopicCreation {
     private final Command.CreateTopics command;
     private final ClusterImage image;
-    /** Whether topics are laid evenly; in what was decided before that level they are not. */
+    /** Whether the metadata version enables even placement. Commands below that level keep the old placement. */
     private final boolean even;
 
     private final List<BrokerImage> running;
-    /** All that may be given replicas, also while they are away. */
+    /** The brokers that may receive replicas, including fenced ones. */
     private final List<BrokerImage> registered;
 
     private final List<MetadataRecord> records = new ArrayList<>();
-    /** Made or grown by this command. */
+    /** The pools that this command created or grew. */
     private final Map<Integer, PoolImage> madePools = new TreeMap<>();
-    /** Names of this command with '.' taken for '_'. */
+    /** The topic names that this command created, keyed with '.' replaced by '_'. */
     private final Map<String, String> namesTaken = new HashMap<>();
 
-    /** Those of this command included. */
+    /** All views, including those that this command created. */
     private final List<TopicImage> views;
 
     private TopicLimits limits;
     private final Set<Uuid> idsTaken = new HashSet<>();
-    /** By the first shard of the topic, and its pool. */
+    /** Keyed by the id of the topic's first shard, which includes the pool. */
     private final Map<Integer, Placements> placements = new HashMap<>();
-    /** By pool. */
+    /** Keyed by pool id. */
     private final Map<Integer, TopicSpread> spreads = new HashMap<>();
 
     TopicCreation(Command.CreateTopics command, ClusterImage image) {
@@ -141,7 +144,7 @@ final class TopicCreation {
         return new Item(Errors.NONE, "", topic.name(), topic.id(), topic.partitionCount(), pool.replicationFactor());
     }
 
-    /** A view has no pool of its own: it shows what lies in those that there are. */
+    /** Creates a view. A view has no dedicated pool; it covers existing ones. */
     private Item createView(NewTopic asked) {
         NewTopic one = asked.withPartitions(1);
         Optional<Item> refused = checkName(one).or(() -> checkCounts(one)).or(() -> checkShown(one));
@@ -183,7 +186,10 @@ final class TopicCreation {
         return pools.isEmpty() ? findPool(PoolClass.ORDINARY, view).stream().toList() : pools;
     }
 
-    /** Looks at all topics, as a view is made but seldom. */
+    /**
+     * Rejects a view that would cover a compacted topic. Scans all topics, which is acceptable because views are rarely
+     * created.
+     */
     private Optional<Item> checkShown(NewTopic view) {
         String prefix = view.configs().get(TopicImage.VIEW_OF);
         TopicImage[] compacted = new TopicImage[1];
@@ -196,7 +202,7 @@ final class TopicCreation {
                 .map(topic -> failed(
                         view,
                         Errors.POLICY_VIOLATION,
-                        "a view cannot show compacted topics, and " + topic.name() + " is one"));
+                        "a view cannot include compacted topics, and " + topic.name() + " is compacted"));
     }
 
     private boolean isCompacted(TopicImage topic) {
@@ -213,7 +219,7 @@ final class TopicCreation {
         return all.values().stream().filter(ViewShards::mayHold).toList();
     }
 
-    /** Views do not show compacted topics: one that it would have to show is refused, so that nobody misses it there. */
+    /** Rejects a compacted topic under a view's prefix, because the view would silently omit it. */
     private Optional<Item> checkViews(NewTopic topic) {
         return topic.internal()
                 ? Optional.empty()
@@ -243,7 +249,7 @@ final class TopicCreation {
                     "Topic '" + topic.name() + "' collides with existing topic: " + collision.get()));
         }
         if (topic.id().equals(Uuid.ZERO_UUID) || image.topic(topic.id()).isPresent() || idsTaken.contains(topic.id())) {
-            return Optional.of(failed(topic, Errors.INVALID_REQUEST, "the topic id is taken"));
+            return Optional.of(failed(topic, Errors.INVALID_REQUEST, "the topic id is already in use"));
         }
         return Optional.empty();
     }
@@ -288,8 +294,7 @@ final class TopicCreation {
             return Optional.of(failed(
                     topic,
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "a replicated pool waits for " + command.policy().minBrokers() + " brokers (min.brokers.for.pool); "
-                            + running.size() + " are running"));
+                    "a replicated pool requires " + command.policy().minBrokers() + " brokers (min.brokers.for.pool), but only " + running.size() + " are running"));
         }
         return Optional.empty();
     }
@@ -316,7 +321,7 @@ final class TopicCreation {
                 .findFirst();
     }
 
-    /** A topic that does not say how many replicas it wants takes a pool that has enough, or will have them. */
+    /** A topic with the default replication factor accepts any pool whose target replication factor is high enough. */
     private boolean fits(PoolImage pool, PoolClass poolClass, NewTopic topic) {
         return pool.poolClass() == poolClass
                 && (isDefault(topic)
@@ -324,7 +329,10 @@ final class TopicCreation {
                         : pool.replicationFactor() == topic.replicationFactor());
     }
 
-    /** Ordinary topics begin in pool 0, internal and compacted ones in pool 1; further pools take the next id. */
+    /**
+     * Creates a pool. The first ordinary pool has id 0, and the first pool for internal and compacted topics has id 1.
+     * Further pools get the next free id.
+     */
     private PoolImage makePool(PoolClass poolClass, int replicationFactor) {
         int id = poolClass == PoolClass.ORDINARY ? 0 : 1;
         while (image.pool(id).isPresent() || madePools.containsKey(id)) {
@@ -352,8 +360,8 @@ final class TopicCreation {
     }
 
     /**
-     * Those that run. Where they are too few, just as many others as are needed, so that every shard has one that runs: those
-     * that ran last.
+     * Returns the running brokers. If they are too few, adds just enough of the most recently registered fenced
+     * brokers, so that every shard still has a running replica.
      */
     private List<BrokerImage> brokersFor(int replicationFactor) {
         if (replicationFactor <= running.size()) {
@@ -370,7 +378,7 @@ final class TopicCreation {
                 .toList();
     }
 
-    /** The pool with shards for brokers that it has none for. */
+    /** Extends the pool with shards for brokers that have none. */
     private PoolImage grown(PoolImage pool) {
         return madePools.computeIfAbsent(pool.id(), id -> PoolGrowth.grow(pool, image, running, records));
     }
@@ -400,7 +408,7 @@ final class TopicCreation {
         });
     }
 
-    /** A hash of the topic id and the first partition, so that topics of one partition spread evenly. */
+    /** Hashes the topic id and the first partition, so that single-partition topics spread evenly. */
     static int firstShard(Uuid id, int fromPartition, int modulus) {
         long hash =
                 (id.getMostSignificantBits() * 0x9E3779B97F4A7C15L + id.getLeastSignificantBits()) * 0xD6E8FEB86659FD93L

@@ -20,7 +20,7 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides what becomes of topics that there are. */
+/** Decides changes to existing topics. */
 final class TopicDecisions {
     private TopicDecisions() {}
 
@@ -36,7 +36,7 @@ final class TopicDecisions {
                         ref.name(),
                         ref.id(),
                         byName ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.UNKNOWN_TOPIC_ID,
-                        byName ? "there is no topic " + ref.name() : "there is no topic with the id " + ref.id()));
+                        byName ? "topic " + ref.name() + " does not exist" : "no topic has the id " + ref.id()));
             } else if (!gone.add(topic.get().id())) {
                 items.add(Item.failed(
                         ref.name(), ref.id(), Errors.INVALID_REQUEST, "the request names the topic more than once"));
@@ -56,13 +56,13 @@ final class TopicDecisions {
             Optional<TopicImage> topic = image.topic(each.id()).filter(found -> gone.add(each.id()));
             if (topic.isEmpty()) {
                 items.add(Item.failed(
-                        "", each.id(), Errors.UNKNOWN_TOPIC_ID, "there is no topic with the id " + each.id()));
+                        "", each.id(), Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + each.id()));
             } else if (topic.get().isView() || !isLedSo(topic.get(), each.shards(), image)) {
                 items.add(Item.failed(
                         topic.get().name(),
                         each.id(),
                         Errors.NOT_LEADER_OR_FOLLOWER,
-                        "a shard of the topic has another leader than the one that found it empty, or it is a view"));
+                        "the topic is a view, or the leader of one of its shards has changed since it was found empty"));
             } else {
                 records.add(new MetadataRecord.TopicDeleted(each.id()));
                 items.add(Item.done(topic.get().name(), each.id()));
@@ -95,7 +95,7 @@ final class TopicDecisions {
                         each.topic(),
                         Uuid.ZERO_UUID,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "there is no topic " + each.topic()));
+                        "topic " + each.topic() + " does not exist"));
                 continue;
             }
             TopicImage old = topic.get();
@@ -133,7 +133,7 @@ final class TopicDecisions {
                     topic.name(),
                     topic.id(),
                     Errors.INVALID_PARTITIONS,
-                    "The topic " + topic.name() + " is a view: it has a partition for each shard of what it shows."));
+                    "The topic " + topic.name() + " is a view: it has one partition for each shard that it covers."));
         }
         String problem = count == has
                 ? "Topic already has " + has + " partition(s)."
@@ -141,14 +141,17 @@ final class TopicDecisions {
                         ? "The topic " + topic.name() + " currently has " + has + " partition(s); " + count
                                 + " would not be an increase."
                         : count > Limits.MAX_PARTITIONS
-                                ? "a topic can have " + Limits.MAX_PARTITIONS + " partitions"
+                                ? "a topic can have at most " + Limits.MAX_PARTITIONS + " partitions"
                                 : "";
         return problem.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Item.failed(topic.name(), topic.id(), Errors.INVALID_PARTITIONS, problem));
     }
 
-    /** The placement in force goes on, unless the pool has grown since: then a new one takes all of the pool in. */
+    /**
+     * Continues the current placement, unless the pool has grown since. In that case, adds a placement that spans the
+     * entire pool.
+     */
     private static Placements grown(TopicImage topic, PoolImage pool) {
         Placement last = topic.placements().last();
         if (last.modulus() == pool.shardCount()) {

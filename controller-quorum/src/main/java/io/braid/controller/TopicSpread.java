@@ -8,25 +8,29 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Where the partitions of a topic begin in a pool. They lie in consecutive shards, so that their leaders and replicas are as even
- * over the brokers as those of these shards: of all places to begin, the most even ones are taken.
+ * Chooses the shard of a topic's first partition. Partitions occupy consecutive shards, so the start determines how
+ * evenly their leaders and replicas are spread across brokers. This class picks among the most even starts.
  *
  * <p>Owned by one command.
  */
 final class TopicSpread {
-    /** Places that are looked at in a large pool. */
+    /** The maximum number of starts to evaluate in a large pool. */
     private static final int MAX_STARTS = 1024;
 
-    /** A leader too many is worse than a follower too many. */
+    /** An excess leader is worse than an excess follower. */
     private static final long LEADER_WEIGHT = 2;
 
-    /** By shard: its brokers, numbered from 0 on, the preferred leader first. */
+    /** The brokers of each shard, renumbered from 0, with the preferred leader first. */
     private final List<int[]> shards = new ArrayList<>();
 
     private final Map<Integer, Integer> numbers = new HashMap<>();
     private final Map<Integer, int[]> startsByLength = new HashMap<>();
 
-    /** @param replicas those of each shard of the pool, the preferred leader first */
+    /**
+     * Creates a spread for a pool.
+     *
+     * @param replicas the replicas of each shard, with the preferred leader first
+     */
     TopicSpread(List<List<Integer>> replicas) {
         for (List<Integer> of : replicas) {
             shards.add(of.stream()
@@ -36,12 +40,12 @@ final class TopicSpread {
     }
 
     /**
-     * The index of the first partition's shard.
+     * Returns the index of the first partition's shard.
      *
-     * @param any an index below the size of the pool, by which topics that could begin at several places are spread over them
+     * @param any an index below the pool size, which selects among equally good starts
      */
     int first(int any, int partitions) {
-        // Whole rounds through the pool are the same wherever they begin.
+        // Full rounds through the pool are equally even for every start.
         int length = partitions % shards.size();
         if (length <= 1) {
             return any;
@@ -50,7 +54,7 @@ final class TopicSpread {
         return starts[any % starts.length];
     }
 
-    /** The places after which the shards are most even, and so many that together they use the whole pool. */
+    /** Returns the most even starts, and enough of them to cover the entire pool together. */
     private int[] mostEven(int length) {
         int places = Math.min(shards.size(), MAX_STARTS);
         Window window = new Window(numbers.size());
@@ -71,7 +75,10 @@ final class TopicSpread {
                 .toArray();
     }
 
-    /** How many leaders and replicas each broker has in some shards. The sum of their squares is least where they are even. */
+    /**
+     * Counts the leaders and replicas per broker in a range of shards. The sum of squared counts is lowest when they
+     * are even.
+     */
     private static final class Window {
         private final int[] led;
         private final int[] held;

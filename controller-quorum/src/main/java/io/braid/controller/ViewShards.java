@@ -22,7 +22,7 @@ import java.util.Map;
 final class ViewShards {
     private ViewShards() {}
 
-    /** Where a view's partitions are, and how many. */
+    /** The count and placements of a view's partitions. */
     record Cover(int partitionCount, List<Placement> placements) {
         static final Cover NONE = new Cover(0, List.of());
 
@@ -30,7 +30,7 @@ final class ViewShards {
             return new Cover(view.partitionCount(), view.placements());
         }
 
-        /** With a partition for every shard of the pools that has none. */
+        /** Adds a partition for every shard of the pools that is not yet covered. */
         Cover with(Collection<PoolImage> pools) {
             List<Placement> all = new ArrayList<>(placements);
             int count = partitionCount;
@@ -44,7 +44,7 @@ final class ViewShards {
             return new Cover(count, List.copyOf(all));
         }
 
-        /** How many shards of a pool have partitions, from the first one on: each placement goes up to the end of its pool. */
+        /** Returns how many leading shards of a pool are covered. Each placement extends to the end of its pool. */
         private int shardsOf(int poolId) {
             int covered = 0;
             for (Placement placement : placements) {
@@ -54,12 +54,15 @@ final class ViewShards {
         }
     }
 
-    /** Whether topics that views show may be in a pool: compacted ones, which they do not, have pools of their own. */
+    /**
+     * Returns whether a pool can hold topics that views cover. Compacted topics, which views exclude, have separate
+     * pools.
+     */
     static boolean mayHold(PoolImage pool) {
         return pool.poolClass() != PoolClass.INTERNAL_AND_COMPACTED;
     }
 
-    /** Whether views cover only the pools that they need. Below that level, every view covers every pool. */
+    /** Returns whether views cover only the pools that they need. Below that level, every view covers every pool. */
     static boolean areSelective(ClusterImage image) {
         return image.metadataVersion() >= MetadataVersion.SELECTIVE_VIEWS;
     }

@@ -1,6 +1,6 @@
 /**
- * What a controller decides. Commands go in; {@code decide(command, image)} yields a result and records and changes
- * nothing; applying the records gives the next image. Read {@link io.braid.controller.MetadataState} first. Pure: no
- * clock, thread, socket, file or random source; what is random or depends on time is in the command.
+ * The controller's decision logic. {@code decide(command, image)} returns a result and records without changing
+ * anything; applying the records yields the next image. Start with {@link io.braid.controller.MetadataState}. Pure:
+ * uses no clock, thread, socket, file or random source. The command carries any random or time-dependent values.
  */
 package io.braid.controller;

@@ -10,10 +10,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 
 /**
- * All ACLs of one principal on one pattern of resources. Immutable.
+ * All ACLs of one principal on one resource pattern. Immutable.
  *
- * @param principal type and name, such as {@code User:alice}; {@code User:*} stands for everybody
- * @param hosts each host once, in the order in which they came; empty for a principal who has no ACL there any more
+ * @param principal the type and name, such as {@code User:alice}; {@code User:*} matches all users
+ * @param hosts one entry per host, in insertion order; empty if the principal has no ACLs left on the pattern
  */
 public record AclGrant(String principal, ResourceName pattern, List<HostRights> hosts)
         implements ResourceRules.Element {
@@ -27,7 +27,7 @@ public record AclGrant(String principal, ResourceName pattern, List<HostRights> 
         return hosts.isEmpty();
     }
 
-    /** With one more ACL, or with one less; this very grant if that changes nothing. */
+    /** Adds or removes one ACL. Returns this same instance if nothing changes. */
     public AclGrant with(AccessControlEntry entry, boolean present) {
         HostPattern host = HostPattern.of(entry.host());
         int bit = HostRights.bit(entry.operation());
@@ -76,7 +76,7 @@ public record AclGrant(String principal, ResourceName pattern, List<HostRights> 
         return false;
     }
 
-    /** How many ACLs these are. */
+    /** Returns the number of ACLs in this grant. */
     public int size() {
         int size = 0;
         for (HostRights rights : hosts) {
@@ -85,7 +85,7 @@ public record AclGrant(String principal, ResourceName pattern, List<HostRights> 
         return size;
     }
 
-    /** Every ACL by itself. */
+    /** Passes each individual ACL to the action. */
     public void forEach(Consumer<AclBinding> action) {
         for (HostRights rights : hosts) {
             forEach(rights, rights.allowed(), AclPermissionType.ALLOW, action);

@@ -8,16 +8,16 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * All ACLs of the cluster, and what follows from them. Immutable, with structural sharing.
+ * All ACLs of the cluster, and the authorization decisions based on them. Immutable, with structural sharing.
  *
- * <p>They are kept by principal and, for each principal, by pattern. A decision looks at the caller's and at everybody's,
- * and for each of them at a few patterns ({@link ResourceRules#search}): how many ACLs there are makes no difference.
+ * <p>ACLs are indexed by principal and then by pattern. A decision reads only the ACLs of the caller and of the
+ * wildcard principal, and only a few patterns of each ({@link ResourceRules#search}), so its cost does not depend on
+ * the number of ACLs.
  */
 public final class Acls {
-    /** None. */
     public static final Acls EMPTY = new Acls(HashTrie.empty(new ByPrincipal()), ResourceRules.empty(), 0);
 
-    /** Whose ACLs hold for everybody. */
+    /** The wildcard principal, whose ACLs apply to all users. */
     public static final String EVERYBODY = "User:*";
 
     private final HashTrie<String, OfPrincipal> principals;
@@ -30,21 +30,21 @@ public final class Acls {
         this.size = size;
     }
 
-    /** What ACLs say of an operation. */
+    /** The result of evaluating the ACLs for an operation. */
     public enum Verdict {
         ALLOWED,
-        /** By an ACL, or because there are ACLs about the resource and none that allows it. */
+        /** An ACL denies the operation, or the resource has ACLs and none of them allows it. */
         DENIED,
-        /** No ACL is about the resource. */
+        /** No ACL matches the resource. */
         UNDECIDED
     }
 
-    /** How many ACLs there are. */
+    /** Returns the number of ACLs. */
     public long size() {
         return size;
     }
 
-    /** What the principal has on the pattern; without hosts if that is nothing. */
+    /** Returns the principal's grant on the pattern, which has no hosts if there are no such ACLs. */
     public AclGrant grant(String principal, ResourceName pattern) {
         OfPrincipal own = principals.get(principal);
         AclGrant grant = own == null ? null : own.grants.get(pattern);
@@ -59,7 +59,7 @@ public final class Acls {
         forEachGrant(grant -> grant.forEach(action));
     }
 
-    /** With the grant in place of what the principal had on the pattern. */
+    /** Replaces the principal's grant on the pattern. */
     Acls with(AclGrant grant) {
         AclGrant before = grant(grant.principal(), grant.pattern());
         if (grant.equals(before)) {
@@ -89,17 +89,17 @@ public final class Acls {
     }
 
     /**
-     * What the ACLs say of an operation on the resource of this name, as Kafka's StandardAuthorizer reads them.
+     * Evaluates an operation on a named resource, with the semantics of Kafka's StandardAuthorizer.
      *
-     * @param address its bytes: 4, or 16 for IPv6
+     * @param address the client address: 4 bytes, or 16 for IPv6
      */
     public Verdict decide(String principal, byte[] address, AclOperation operation, ResourceType type, String name) {
         return new Search(principal, address, operation, type, name).decide();
     }
 
     /**
-     * What the ACLs say of an operation on all resources of the type whose names begin so, whether they exist or not: what is denied for one
-     * of them is denied for all. Walks over the ACLs that the principal and everybody have.
+     * Evaluates an operation on all resources of a type with a name prefix, whether or not they exist. If it is denied
+     * for any of them, it is denied for all. Scans the ACLs of the principal and of the wildcard principal.
      */
     public Verdict decideOnPrefix(
             String principal, byte[] address, AclOperation operation, ResourceType type, String prefix) {
@@ -124,7 +124,7 @@ public final class Acls {
                 : Verdict.UNDECIDED;
     }
 
-    /** As {@link #decide}: how many looks into tables it takes. */
+    /** Returns the number of table lookups that {@link #decide} performs. */
     int looks(String principal, byte[] address, AclOperation operation, ResourceType type, String name) {
         Search search = new Search(principal, address, operation, type, name);
         search.decide();
@@ -132,8 +132,8 @@ public final class Acls {
     }
 
     /**
-     * Whether the principal may do the operation on some resource of the type: whether an ACL that names the operation
-     * allows it and none denies all that it covers.
+     * Returns whether the principal may perform the operation on at least one resource of the type: an ACL allows the
+     * operation explicitly, and no ACL denies it for that ACL's entire pattern.
      */
     public boolean allowSome(String principal, byte[] address, AclOperation operation, ResourceType type) {
         return allowSome(principal, principal, address, operation, type)
@@ -164,7 +164,10 @@ public final class Acls {
         return denied[0];
     }
 
-    /** Whether a pattern that matches another one's name matches all that the other one does. */
+    /**
+     * Given that {@code wide} matches the name of {@code narrow}, returns whether it matches every name that
+     * {@code narrow} does.
+     */
     private static boolean covers(ResourceName wide, ResourceName narrow) {
         return wide.isWildcard() || (!narrow.isWildcard() && (wide.prefixed() || !narrow.prefixed()));
     }
@@ -223,7 +226,7 @@ public final class Acls {
         }
     }
 
-    /** Whether all ACLs are the same. Costs a walk over what is not shared. */
+    /** Compares all ACLs, traversing only the parts that are not shared. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Acls that && size == that.size && principals.sameAs(that.principals);
@@ -234,7 +237,7 @@ public final class Acls {
         return Long.hashCode(size);
     }
 
-    /** How many principals have ACLs on a pattern. */
+    /** The number of principals that have ACLs on a pattern. */
     private record PatternUse(ResourceName pattern, int principals) implements ResourceRules.Element {}
 
     private record OfPrincipal(String principal, ResourceRules<AclGrant> grants) {}

@@ -6,16 +6,17 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One registered broker.
+ * A registered broker.
  *
- * @param epoch the broker epoch: the metadata version of its registration; grows with every incarnation
- * @param incarnation of the process
- * @param bootId of the machine's run the process belongs to; empty when unknown. With the same boot id, and the same
- *     directories, what was written is still in the page cache
- * @param directoryIds of its log directories
- * @param features what it supports
- * @param fenced a fenced broker leads nothing and is in no in-sync set but as the last member
- * @param cordoned a cordoned broker gets no more replicas and is not elected where another can be; it keeps what it has
+ * @param epoch the broker epoch: the metadata version of its registration, which increases with every incarnation
+ * @param incarnation identifies one run of the process
+ * @param bootId the boot id of the machine, or empty if unknown. If the boot id and the directories are unchanged,
+ *     earlier writes are still in the page cache
+ * @param directoryIds the ids of its log directories
+ * @param features the feature levels that it supports
+ * @param fenced a fenced broker leads no shard, and stays in an ISR only as the last member
+ * @param cordoned a cordoned broker keeps its replicas but gets no new ones, and is elected only if no other broker
+ *     can be
  */
 public record BrokerImage(
         int id,
@@ -37,7 +38,7 @@ public record BrokerImage(
         features = List.copyOf(features);
     }
 
-    /** A broker that is not cordoned. */
+    /** Creates a broker that is not cordoned. */
     public BrokerImage(
             int id,
             long epoch,
@@ -51,12 +52,12 @@ public record BrokerImage(
         this(id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, fenced, false);
     }
 
-    /** Whether it may be given replicas: it runs and is not cordoned. */
+    /** Returns whether the broker may receive replicas, that is, it is neither fenced nor cordoned. */
     public boolean takesReplicas() {
         return !fenced && !cordoned;
     }
 
-    /** Where a listener of this broker is reached. */
+    /** Returns the advertised address of one of the broker's listeners. */
     public Optional<Endpoint> endpoint(String listener) {
         return endpoints.stream().filter(e -> e.listener().equals(listener)).findFirst();
     }

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The metadata of the cluster at one version. Immutable, with structural sharing: an image derived from another shares
- * what did not change, and a topic of one partition costs about 220 bytes in all. Read from any thread.
+ * The cluster metadata at one version. Immutable, with structural sharing: a derived image shares everything that did
+ * not change, and a single-partition topic costs about 220 bytes in total. Safe to read from any thread.
  */
 public final class ClusterImage {
     private static final int MAX_TOPIC_NAME_LENGTH = 249;
 
-    /** Nothing at all: what a broker or a controller begins with. */
+    /** The initial image of a broker or controller. */
     public static final ClusterImage EMPTY = new ClusterImage(
             0,
             "",
@@ -44,19 +44,19 @@ public final class ClusterImage {
 
     /** Kafka's id for topics in {@code ConfigResource.Type}. */
     public static final byte TOPIC_RESOURCE = 2;
-    /** Kafka's id for brokers in {@code ConfigResource.Type}; the name "" is the default of all brokers. */
+    /** Kafka's id for brokers in {@code ConfigResource.Type}. The name "" denotes the cluster-wide default. */
     public static final byte BROKER_RESOURCE = 4;
-    /** Braid's own id for limits on topics whose names begin alike; the name is the prefix. */
+    /** The Braid-specific resource type for limits on topics that share a prefix. The name is the prefix. */
     public static final byte TOPIC_PREFIX_RESOURCE = 101;
-    /** Braid's own id for settings of topics whose names begin alike; the name is the prefix. */
+    /** The Braid-specific resource type for prefix rules. The name is the prefix. */
     public static final byte PREFIX_RULE_RESOURCE = 102;
 
     final HashTrie<String, TopicImage> byName;
     final HashTrie<Uuid, TopicImage> byId;
     final HashTrie<ConfigKey, ResourceConfig> configs;
-    /** By pool id; null where there is no such pool. */
+    /** Indexed by pool id; null for unused ids. */
     final PoolImage[] pools;
-    /** By pool id and index in the pool. */
+    /** Indexed by pool id, then by the shard's index in the pool. */
     final ShardList[] shards;
     /** Sorted by id. */
     final BrokerImage[] brokers;
@@ -64,11 +64,11 @@ public final class ClusterImage {
     final Interned<Placements> knownPlacements;
     final Interned<Configs> knownConfigs;
     private final Acls acls;
-    /** Follows from configs and topics. */
+    /** Derived from configs and topics. */
     private final TopicLimits topicLimits;
-    /** Follow from configs. */
+    /** Derived from configs. */
     private final PrefixRules prefixRules;
-    /** Names of topics, sorted. */
+    /** The sorted names of the topics that are views. */
     final List<String> views;
 
     private final List<ControllerImage> controllers;
@@ -120,27 +120,27 @@ public final class ClusterImage {
         this.knownConfigs = knownConfigs;
     }
 
-    /** The image after the records, which take it to {@code version}. */
+    /** Applies the records and returns the image at {@code toVersion}. */
     public ClusterImage apply(long toVersion, List<MetadataRecord> records) {
         return new ImageBuilder(this).apply(records).build(toVersion);
     }
 
-    /** For applying many batches of records at once, a snapshot's for one. */
+    /** Returns a builder for applying many batches of records in one step, such as those of a snapshot. */
     public ImageBuilder edit() {
         return new ImageBuilder(this);
     }
 
-    /** The Raft index of the last command that changed anything; 0 for {@link #EMPTY}. */
+    /** Returns the Raft index of the last command that changed anything, or 0 for {@link #EMPTY}. */
     public long version() {
         return version;
     }
 
-    /** "" until the cluster was created. */
+    /** Returns the cluster id, or "" until the cluster is created. */
     public String clusterId() {
         return clusterId;
     }
 
-    /** The finalised {@code metadata.version}; 0 until the cluster was created. */
+    /** Returns the finalized {@code metadata.version}, or 0 until the cluster is created. */
     public short metadataVersion() {
         return metadataVersion;
     }
@@ -155,9 +155,10 @@ public final class ClusterImage {
     }
 
     /**
-     * Looks up topics side by side, which takes less time for each than {@link #topic(Uuid)} where there are very many.
+     * Looks up many topics in one interleaved pass, which is faster per topic than {@link #topic(Uuid)} in a very large
+     * image.
      *
-     * @param found gets each of them, null where there is none
+     * @param found receives each topic, or null if it does not exist
      */
     public void topics(Uuid[] ids, int count, TopicImage[] found) {
         Object[] elements = new Object[count];
@@ -168,8 +169,8 @@ public final class ClusterImage {
     }
 
     /**
-     * A topic whose name is the same but for '.' in place of '_' or the reverse, or the very same. Kafka refuses such
-     * a second name, because the two would be one in the names of metrics.
+     * Returns a topic whose name is equal to the given one when '.' and '_' are treated as the same character. Kafka
+     * rejects such names because they collide in metric names.
      */
     public Optional<TopicImage> topicCollidingWith(String name) {
         return Optional.ofNullable(byName.find(NameKeys.hashName(name), t -> NameKeys.collide(t.name(), name)));
@@ -179,17 +180,17 @@ public final class ClusterImage {
         return byId.size();
     }
 
-    /** Over all topics. */
+    /** Returns the total partition count of all topics. */
     public long partitionCount() {
         return partitionCount;
     }
 
-    /** The estimated heap of all topics, configs and ACLs, in bytes. */
+    /** Returns the estimated heap usage of all topics, configs and ACLs, in bytes. */
     public long footprint() {
         return footprint;
     }
 
-    /** Every topic, in an order that is the same for equal images and otherwise of no meaning. */
+    /** Visits every topic. The order is unspecified, but the same for equal images. */
     public void forEachTopic(Consumer<TopicImage> action) {
         byName.forEach(action);
     }
@@ -202,13 +203,13 @@ public final class ClusterImage {
                 : Optional.empty();
     }
 
-    /** The shard of a partition; a topic's shards exist as long as the topic. */
+    /** Returns the shard of a partition. A topic's shards exist as long as the topic does. */
     public ShardImage shardOf(TopicImage topic, int partition) {
         int id = topic.shardOf(partition);
         return shards[ShardImage.poolId(id)].get(ShardImage.index(id));
     }
 
-    /** All shards, by id: a view, which costs nothing. */
+    /** Returns all shards in id order, without copying them. */
     public List<ShardImage> shards() {
         return new AllShards(shards);
     }
@@ -217,7 +218,7 @@ public final class ClusterImage {
         return id >= 0 && id < pools.length ? Optional.ofNullable(pools[id]) : Optional.empty();
     }
 
-    /** All pools, by id. */
+    /** Returns all pools in id order. */
     public List<PoolImage> pools() {
         return Arrays.stream(pools).filter(Objects::nonNull).toList();
     }
@@ -227,7 +228,7 @@ public final class ClusterImage {
         return at >= 0 ? Optional.of(brokers[at]) : Optional.empty();
     }
 
-    /** Where a broker is in an array that is sorted by id; negative if it is not. */
+    /** Returns the index of a broker in an array sorted by id, or a negative value if it is absent. */
     static int find(BrokerImage[] brokers, int id) {
         int low = 0;
         int high = brokers.length - 1;
@@ -246,23 +247,25 @@ public final class ClusterImage {
         return -1;
     }
 
-    /** All registered brokers, fenced ones included, by id. */
+    /** Returns all registered brokers in id order, including fenced ones. */
     public Collection<BrokerImage> brokers() {
         return Collections.unmodifiableList(Arrays.asList(brokers));
     }
 
-    /** All controllers, by node id; empty until the first leader of a quorum that has several named them. */
+    /**
+     * Returns all controllers in node id order. Empty until the first leader of a quorum with several controllers
+     * records them.
+     */
     public List<ControllerImage> controllers() {
         return controllers;
     }
 
-    /** The controller of a node. */
     public Optional<ControllerImage> controller(int nodeId) {
         return controllers.stream().filter(c -> c.nodeId() == nodeId).findFirst();
     }
 
     /**
-     * What was set on a resource; empty when nothing was or there is no such resource.
+     * Returns the configs set on a resource, or an empty map if there are none or the resource does not exist.
      *
      * @param resourceType as in Kafka's {@code ConfigResource.Type}
      */
@@ -275,7 +278,7 @@ public final class ClusterImage {
         return config == null ? Configs.EMPTY : config.configs();
     }
 
-    /** Every resource but topics that has configs. */
+    /** Visits every resource that has configs, except topics. */
     public void forEachConfig(Consumer<ResourceConfig> action) {
         configs.forEach(action);
     }
@@ -284,37 +287,41 @@ public final class ClusterImage {
         return acls;
     }
 
-    /** What topics whose names begin alike may have together, and have. */
+    /** Returns the limits and current usage of topic prefixes. */
     public TopicLimits topicLimits() {
         return topicLimits;
     }
 
-    /** Settings of topics whose names begin alike. */
     public PrefixRules prefixRules() {
         return prefixRules;
     }
 
-    /** What is set on a topic, and by the rules of its prefixes where it has nothing of its own; never a default. */
+    /**
+     * Returns the topic's own configs, plus those from prefix rules for keys that it does not set. Excludes defaults.
+     */
     public Configs settings(TopicImage topic) {
         return prefixRules.settings(topic);
     }
 
-    /** The topics that are views, by name. */
+    /** Returns the views in name order. */
     public List<TopicImage> views() {
         return views.stream().map(byName::get).toList();
     }
 
-    /** The first producer id that was given to nobody. */
+    /** Returns the first unallocated producer id. */
     public long nextProducerId() {
         return nextProducerId;
     }
 
-    /** What changed since an earlier image of the same cluster. Costs what changed, if this image was derived from it. */
+    /**
+     * Returns the changes since an earlier image of the same cluster. If this image derives from that one, the cost is
+     * proportional to the changes.
+     */
     public ImageChanges changesSince(ClusterImage before) {
         return ImageChanges.between(before, this);
     }
 
-    /** Whether all contents are equal; the version counts. Costs a walk over everything. */
+    /** Compares all contents, including the version, which requires a full traversal. */
     @Override
     public boolean equals(Object other) {
         return this == other
@@ -346,7 +353,7 @@ public final class ClusterImage {
                 + partitionCount + " brokers=" + brokers.length + ")";
     }
 
-    /** The shards of all pools, one pool behind the other. */
+    /** The concatenated shards of all pools. */
     private static final class AllShards extends AbstractList<ShardImage> implements RandomAccess {
         private final ShardList[] pools;
         private final int size;
@@ -428,7 +435,7 @@ public final class ClusterImage {
         }
     }
 
-    /** Hashes take '.' for '_', so that names that collide in Kafka's sense meet in one slot. */
+    /** Hashes '.' and '_' alike, so that names that collide in Kafka's sense share a slot. */
     private static final class NameKeys implements HashTrie.Keys<String, TopicImage> {
         private static final int MAX_HASHED_LENGTH = 249;
 

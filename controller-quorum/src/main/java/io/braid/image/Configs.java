@@ -10,18 +10,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** An immutable map of config keys to values, iterated in the order of the keys. Compact: one array. */
+/** An immutable map of config keys to values, iterated in key order and stored compactly in one array. */
 public final class Configs extends AbstractMap<String, String> {
     public static final Configs EMPTY = new Configs(new String[0]);
 
-    /** Key, value, key, value ..., sorted by key. */
+    /** Alternating keys and values, sorted by key. */
     private final String[] pairs;
 
     private Configs(String[] pairs) {
         this.pairs = pairs;
     }
 
-    /** A copy; keys and values must not be null. */
+    /** Returns an immutable copy. Keys and values must not be null. */
     public static Configs of(Map<String, String> from) {
         if (from instanceof Configs configs) {
             return configs;
@@ -38,7 +38,7 @@ public final class Configs extends AbstractMap<String, String> {
         return new Configs(pairs);
     }
 
-    /** These over others: a key that both have keeps the value that it has here. */
+    /** Merges two maps. For a key in both, the value in this map wins. */
     public Configs over(Configs others) {
         if (isEmpty() || others.isEmpty()) {
             return isEmpty() ? others : this;

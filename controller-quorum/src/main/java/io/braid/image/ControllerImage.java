@@ -3,21 +3,21 @@ package io.braid.image;
 import java.util.Objects;
 
 /**
- * One controller as the cluster knows it: where brokers and other controllers find it, and whether it is to vote.
+ * A controller as recorded in the metadata: its addresses and its membership in the quorum.
  *
- * @param nodeId of the node it runs on
- * @param generation 0 at first; a controller that lost its disk comes back under a higher one, never under the same
- * @param host of both listeners, as the others reach them
- * @param controllerPort of {@code controller.listener}
- * @param raftPort of {@code raft.listener}
- * @param joined whether it was ever started with this generation; one that was must not come back with an empty disk
+ * @param nodeId the id of its node
+ * @param generation initially 0; a controller that lost its disk always rejoins with a higher generation
+ * @param host the advertised host of both listeners
+ * @param controllerPort the port of {@code controller.listener}
+ * @param raftPort the port of {@code raft.listener}
+ * @param joined whether it has ever started with this generation; if so, it must not return with an empty disk
  */
 public record ControllerImage(
         int nodeId, int generation, String host, int controllerPort, int raftPort, boolean joined) {
     public ControllerImage {
         Objects.requireNonNull(host);
         if (nodeId < 0 || generation < 0) {
-            throw new IllegalArgumentException("controller " + nodeId + " generation " + generation);
+            throw new IllegalArgumentException("invalid controller id " + nodeId + " or generation " + generation);
         }
     }
 

@@ -2,7 +2,7 @@ package io.braid.image;
 
 import java.util.Objects;
 
-/** Where a broker is reached: the advertised address of one listener. */
+/** The advertised address of one listener of a broker. */
 public record Endpoint(String listener, String host, int port) {
     public Endpoint {
         Objects.requireNonNull(listener);

@@ -1,4 +1,4 @@
 package io.braid.image;
 
-/** The levels of a feature, {@code metadata.version} for one, that a broker can work with. */
+/** The levels of a feature, such as {@code metadata.version}, that a broker supports. */
 public record FeatureRange(String name, short min, short max) {}

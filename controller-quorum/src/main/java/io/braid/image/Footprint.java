@@ -21,12 +21,12 @@ public final class Footprint {
         return (long) PLACEMENT * count;
     }
 
-    /** A resource other than a topic, such as a user, a quota or a group; it exists only while it has configs. */
+    /** Estimates a non-topic resource, such as a user, a quota or a group. It exists only while it has configs. */
     public static long ofResource(String name, Map<String, String> configs) {
         return configs.isEmpty() ? 0 : RESOURCE + ofText(name) + ofConfigs(configs);
     }
 
-    /** The ACLs of one principal on one resource. */
+    /** Estimates the ACLs of one principal on one resource. */
     public static long ofGrant(String principal, String resource, int hosts) {
         return hosts == 0 ? 0 : GRANT + ofText(principal) + ofText(resource) + (long) HOST * hosts;
     }
@@ -35,7 +35,7 @@ public final class Footprint {
         return STRING + (text.chars().allMatch(c -> c <= 0xFF) ? 1L : 2L) * text.length();
     }
 
-    /** What a record keeps alive; small records count as 0. */
+    /** Estimates the heap that a record retains. Small records count as 0. */
     public static long of(MetadataRecord record) {
         if (record instanceof MetadataRecord.TopicCreated created) {
             return of(created.topic());

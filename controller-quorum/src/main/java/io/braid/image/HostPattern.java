@@ -3,7 +3,10 @@ package io.braid.image;
 import java.util.Objects;
 import java.util.Optional;
 
-/** From where a caller comes: anywhere ("*"), an address, or a network such as 10.0.0.0/8. Other texts match nobody. Immutable. */
+/**
+ * The host of an ACL: any host ("*"), an IP address, or a network such as 10.0.0.0/8. Other strings match no client.
+ * Immutable.
+ */
 public final class HostPattern {
     private static final HostPattern ANYWHERE = new HostPattern("*");
 
@@ -19,17 +22,17 @@ public final class HostPattern {
         return text.equals(ANYWHERE.text) ? ANYWHERE : new HostPattern(text);
     }
 
-    /** Whether it is an address or a network. */
+    /** Returns whether the pattern is an IP address or a network. */
     public boolean isNumeric() {
         return network.isPresent();
     }
 
-    /** Whether the text was meant as a network and is none. */
+    /** Returns whether the pattern looks like a network but is malformed. */
     public boolean isBrokenNetwork() {
         return network.isEmpty() && text.indexOf('/') >= 0;
     }
 
-    @SuppressWarnings("ReferenceEquality") // there is only one
+    @SuppressWarnings("ReferenceEquality") // ANYWHERE is a singleton
     public boolean matches(byte[] address) {
         return this == ANYWHERE || (network.isPresent() && network.get().contains(address));
     }
@@ -44,7 +47,7 @@ public final class HostPattern {
         return text.hashCode();
     }
 
-    /** As it was given. */
+    /** Returns the original string. */
     @Override
     public String toString() {
         return text;

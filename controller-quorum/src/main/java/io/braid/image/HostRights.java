@@ -4,9 +4,8 @@ import java.util.Objects;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * What is allowed and denied from one host, or from a network. Sets of operations are bit fields: bit n stands for the
- * operation with code n.
- *
+ * The operations that are allowed and denied for one host pattern. Each set is a bit field in which bit n represents
+ * the operation with code n.
  */
 public record HostRights(HostPattern host, int allowed, int denied) {
     private static final int ALL = bit(AclOperation.ALL);
@@ -26,12 +25,12 @@ public record HostRights(HostPattern host, int allowed, int denied) {
         return 1 << operation.code();
     }
 
-    /** Whether this denies the operation; what implies it does not matter. */
+    /** Returns whether the operation is denied. Implications between operations do not apply to denials. */
     public boolean denies(AclOperation operation) {
         return (denied & (ALL | bit(operation))) != 0;
     }
 
-    /** Whether this allows the operation, or one that implies it. */
+    /** Returns whether the operation, or one that implies it, is allowed. */
     public boolean allows(AclOperation operation) {
         int enough = ALL
                 | switch (operation) {
@@ -42,7 +41,7 @@ public record HostRights(HostPattern host, int allowed, int denied) {
         return (allowed & enough) != 0;
     }
 
-    /** Whether this allows the operation, or all of them, by name. */
+    /** Returns whether the operation or ALL is allowed explicitly. */
     boolean names(AclOperation operation) {
         return (allowed & (ALL | bit(operation))) != 0;
     }

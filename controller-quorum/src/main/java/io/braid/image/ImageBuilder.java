@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Makes one image from another by records. Owned by one thread; dead after {@link #build}. A record that does not fit
- * what is there is a broken invariant ({@link IllegalStateException}), not an outcome: decisions are checked before.
+ * Derives an image from another by applying records. Owned by one thread; unusable after {@link #build}. Decisions are
+ * validated beforehand, so a record that is inconsistent with the image is a broken invariant and causes an
+ * {@link IllegalStateException}.
  */
 public final class ImageBuilder {
     private final ClusterImage from;
@@ -29,7 +30,7 @@ public final class ImageBuilder {
     private long nextProducerId;
     private PoolImage[] pools;
     private ShardList[] shards;
-    /** Of the pools that are changed here; null for the others. */
+    /** The pending edits, indexed by pool id; null for unchanged pools. */
     private ShardList.Edit[] changed = {};
 
     private BrokerImage[] brokers;
@@ -65,10 +66,10 @@ public final class ImageBuilder {
         return this;
     }
 
-    /** The image as of {@code version}, which is not less than the one it was made from. */
+    /** Builds the image at {@code version}, which must not be below that of the original image. */
     public ClusterImage build(long version) {
         if (version < from.version()) {
-            throw new IllegalStateException("version " + version + " after " + from.version());
+            throw new IllegalStateException("version " + version + " is below the current version " + from.version());
         }
         finishShards();
         return new ClusterImage(
@@ -141,9 +142,9 @@ public final class ImageBuilder {
     }
 
     void putPool(PoolImage pool) {
-        require(pool.id() >= 0 && pool.id() < ShardImage.MAX_POOLS, "room for pool", pool.id());
+        require(pool.id() >= 0 && pool.id() < ShardImage.MAX_POOLS, "free slot for pool", pool.id());
         pools = Arrays.copyOf(pools, Math.max(pools.length, pool.id() + 1));
-        require(pools[pool.id()] == null, "room for pool", pool.id());
+        require(pools[pool.id()] == null, "free slot for pool", pool.id());
         pools[pool.id()] = pool;
         shards = Arrays.copyOf(shards, pools.length);
         shards[pool.id()] = ShardList.EMPTY;
@@ -191,7 +192,7 @@ public final class ImageBuilder {
 
     void addTopic(TopicImage topic) {
         Uuid id = topic.id();
-        require(byId.get(id) == null && byName.get(topic.name()) == null, "room for topic", topic.name());
+        require(byId.get(id) == null && byName.get(topic.name()) == null, "free name and id for topic", topic.name());
         put(topic);
         partitionCount += topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), 1, topic.partitionCount());
@@ -216,7 +217,7 @@ public final class ImageBuilder {
 
     void growTopic(Uuid id, int newCount, Placements placements) {
         TopicImage topic = requireTopic(id);
-        require(newCount > topic.partitionCount(), "fewer partitions before growing topic", topic.name());
+        require(newCount > topic.partitionCount(), "partition increase for topic", topic.name());
         footprint -= Footprint.of(topic);
         put(topic.withPartitions(newCount, placements));
         partitionCount += newCount - topic.partitionCount();
@@ -283,7 +284,7 @@ public final class ImageBuilder {
 
     private static void require(boolean holds, String what, Object which) {
         if (!holds) {
-            throw new IllegalStateException("metadata record does not fit: no " + what + " " + which);
+            throw new IllegalStateException("metadata record is inconsistent with the image: no " + what + " " + which);
         }
     }
 }

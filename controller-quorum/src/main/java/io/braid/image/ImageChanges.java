@@ -6,15 +6,15 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What differs between two images of one cluster. A name that was deleted and created again shows as a topic deleted
- * and another created.
+ * The differences between two images of a cluster. A topic that was deleted and recreated with the same name appears as
+ * one deletion and one creation.
  *
- * @param topicsCreated as they are now
- * @param topicsDeleted as they were
- * @param topicsChanged as they are now: grown or configured otherwise
- * @param shardsChanged as they are now, new ones included
- * @param brokersChanged ids, new and gone ones included
- * @param configsChanged whether any config but a topic's changed
+ * @param topicsCreated the new topics
+ * @param topicsDeleted the deleted topics, in their old state
+ * @param topicsChanged the topics with new partitions or configs, in their new state
+ * @param shardsChanged the new and changed shards, in their new state
+ * @param brokersChanged the ids of added, changed and removed brokers
+ * @param configsChanged whether any non-topic config changed
  */
 public record ImageChanges(
         List<TopicImage> topicsCreated,
@@ -43,12 +43,12 @@ public record ImageChanges(
                 created, deleted, changed, changedShards(before, after), changedBrokers(before, after), configs[0]);
     }
 
-    /** Whether a topic of this id is gone. */
+    /** Returns whether the topic with this id was deleted. */
     public boolean deleted(Uuid id) {
         return topicsDeleted.stream().anyMatch(t -> t.id().equals(id));
     }
 
-    @SuppressWarnings("ReferenceEquality") // what is shared need not be compared
+    @SuppressWarnings("ReferenceEquality") // shared lists need no comparison
     private static List<ShardImage> changedShards(ClusterImage before, ClusterImage after) {
         List<ShardImage> changed = new ArrayList<>();
         for (int pool = 0; pool < after.shards.length; pool++) {

@@ -1,9 +1,9 @@
 package io.braid.image;
 
 /**
- * A bounded table of values seen lately, so that equal ones become one object. An optimisation only: what it holds is
- * no part of an image's contents. Direct-mapped; copied before the first change. Owned by an {@link ImageBuilder};
- * immutable once the builder is done.
+ * A bounded, direct-mapped cache of recent values, so that equal values share one object. It is only an optimization,
+ * and not part of an image's contents. An {@link ImageBuilder} copies it before the first change and owns the copy,
+ * which is immutable once the image is built.
  */
 final class Interned<T> {
     private static final int SLOTS = 256;
@@ -20,14 +20,14 @@ final class Interned<T> {
         return new Interned<>(new Object[SLOTS], true);
     }
 
-    /** The known value equal to this one, or null. */
+    /** Returns the cached value equal to this one, or null. */
     @SuppressWarnings("unchecked")
     T find(T value) {
         Object known = slots[slot(value)];
         return value.equals(known) ? (T) known : null;
     }
 
-    /** A table that knows the value. */
+    /** Returns a cache that contains the value. */
     Interned<T> with(T value) {
         Interned<T> mine = frozen ? new Interned<>(slots.clone(), false) : this;
         mine.slots[slot(value)] = value;

@@ -5,14 +5,14 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Something that happened to the cluster's metadata. Records are what the controllers' decisions yield, what brokers
- * fetch, and what a snapshot is made of; applying them in order is the only way to change an image.
+ * A change to the cluster metadata. Controller decisions produce records, brokers fetch them, and snapshots consist of
+ * them. Applying records in order is the only way to change an image.
  */
 public sealed interface MetadataRecord {
-    /** Applies it. The only mutation of metadata there is. */
+    /** Applies this record to the image. */
     void applyTo(ImageBuilder image);
 
-    /** The cluster came to be. */
+    /** The cluster was created. */
     record ClusterCreated(String clusterId, short metadataVersion) implements MetadataRecord {
         public ClusterCreated {
             Objects.requireNonNull(clusterId);
@@ -33,7 +33,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A new incarnation of a broker, which stays cordoned if it was, or a new broker. */
+    /** A new broker or a new incarnation registered. A cordoned broker stays cordoned. */
     record BrokerRegistered(BrokerImage broker) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -41,7 +41,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A broker gets no more replicas, or may get some again. */
+    /** A broker was cordoned or uncordoned. */
     record BrokerCordoned(int brokerId, boolean cordoned) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -49,7 +49,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A broker may lead and be in sync from now on. */
+    /** A broker may now lead shards and join ISRs. */
     record BrokerUnfenced(int brokerId) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -57,7 +57,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A broker is gone until it comes back. */
+    /** A broker is unavailable until it is unfenced. */
     record BrokerFenced(int brokerId) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -65,7 +65,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A broker is gone for good. */
+    /** A broker was removed permanently. */
     record BrokerUnregistered(int brokerId) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -73,7 +73,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A pool, without shards yet. */
+    /** A pool was created, without shards so far. */
     record PoolCreated(int poolId, PoolClass poolClass, int replicationFactor, boolean rackAware)
             implements MetadataRecord {
         @Override
@@ -83,18 +83,19 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * A pool has another replication factor, is to have one, or elects otherwise; its shards change by records of their own.
+     * A pool's replication factor, target replication factor or election policy changed. Separate records change its
+     * shards.
      *
-     * @param wantedReplicationFactor counts where the pool does not want more already
+     * @param wantedReplicationFactor applies only if it exceeds the pool's current target
      */
     record PoolChanged(int poolId, int replicationFactor, int wantedReplicationFactor, boolean uncleanElection)
             implements MetadataRecord {
-        /** A pool that is to have no more replicas than it has now. */
+        /** Creates a record whose target is the current replication factor. */
         public PoolChanged(int poolId, int replicationFactor, boolean uncleanElection) {
             this(poolId, replicationFactor, replicationFactor, uncleanElection);
         }
 
-        /** All that can change of a pool, as it is. */
+        /** Captures the current mutable properties of a pool. */
         public static PoolChanged of(PoolImage pool) {
             return new PoolChanged(
                     pool.id(), pool.replicationFactor(), pool.wantedReplicationFactor(), pool.uncleanElection());
@@ -106,7 +107,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** All controllers there are to be, by node id. */
+    /** The desired controllers, sorted by node id. */
     record ControllersChanged(List<ControllerImage> controllers) implements MetadataRecord {
         public ControllersChanged {
             controllers = List.copyOf(controllers);
@@ -118,7 +119,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A shard was added at the end of its pool, or changed. */
+    /** A shard was changed, or appended to its pool. */
     record ShardChanged(ShardImage shard) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -140,7 +141,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A topic has more partitions; those it had stay where they are. */
+    /** A topic gained partitions. Its existing partitions do not move. */
     record PartitionsAdded(Uuid topicId, int partitionCount, List<Placement> placements) implements MetadataRecord {
         public PartitionsAdded {
             placements = List.copyOf(placements);
@@ -152,7 +153,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** All that is set on a topic now. */
+    /** Replaces all configs of a topic. */
     record TopicConfigsChanged(Uuid topicId, Configs configs) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -160,7 +161,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** All that is set on a resource other than a topic now. */
+    /** Replaces all configs of a non-topic resource. */
     record ConfigsChanged(byte resourceType, String resourceName, Configs configs) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {
@@ -168,7 +169,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** All ACLs that a principal has on a pattern of resources now. */
+    /** Replaces all ACLs of a principal on a resource pattern. */
     record AclsChanged(AclGrant grant) implements MetadataRecord {
         public AclsChanged {
             Objects.requireNonNull(grant);
@@ -180,7 +181,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** Producer ids below this one are given away. */
+    /** All producer ids below this one are allocated. */
     record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {
         @Override
         public void applyTo(ImageBuilder image) {

@@ -4,9 +4,9 @@ import io.netty.util.NetUtil;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The addresses that begin with the same bits. Addresses are their bytes: 4, or 16 where they are of IPv6. Immutable. */
+/** An IP network: the addresses that share a bit prefix. An address is 4 bytes, or 16 for IPv6. Immutable. */
 final class Network {
-    /** What an IPv4 address begins with when it is written as one of IPv6. */
+    /** The prefix of an IPv4-mapped IPv6 address. */
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
 
     private final byte[] first;
@@ -17,7 +17,10 @@ final class Network {
         this.bits = bits;
     }
 
-    /** What a text such as 10.0.0.7, ::1 or 10.0.0.0/8 stands for; empty if it is none of these. Looks no name up. */
+    /**
+     * Parses an address or network such as 10.0.0.7, ::1 or 10.0.0.0/8. Returns empty for any other string, without a
+     * DNS lookup.
+     */
     static Optional<Network> of(String text) {
         int slash = text.indexOf('/');
         byte[] given = NetUtil.createByteArrayFromIpAddressString(slash < 0 ? text : text.substring(0, slash));

@@ -1,14 +1,14 @@
 package io.braid.image;
 
 /**
- * Where the partitions from {@code fromPartition} on live, until the next placement of the topic begins:
- * {@code shard(p) = pool[(first + (p - from) * stride) mod modulus]}. Immutable and shared between topics.
+ * Maps the partitions from {@code fromPartition} up to the topic's next placement to shards: {@code shard(p) =
+ * pool[(first + (p - from) * stride) mod modulus]}. Immutable and shared between topics.
  *
- * @param fromPartition first partition it holds for, 0 or more
+ * @param fromPartition the first partition that it applies to, at least 0
  * @param poolId the pool
- * @param first index within the pool of the first partition's shard, below the modulus
- * @param stride step in shards from one partition to the next, coprime to the modulus
- * @param modulus how many shards of the pool take part (the pool's size when this was decided)
+ * @param first the index of the first partition's shard within the pool, below the modulus
+ * @param stride the distance in shards between consecutive partitions, coprime to the modulus
+ * @param modulus the number of shards used, which is the pool's size when the placement was decided
  */
 public record Placement(int fromPartition, int poolId, int first, int stride, int modulus) {
     public Placement {
@@ -19,12 +19,11 @@ public record Placement(int fromPartition, int poolId, int first, int stride, in
                 || first >= modulus
                 || stride < 1
                 || gcd(stride, modulus) != 1) {
-            throw new IllegalArgumentException("no such placement: from=" + fromPartition + " pool=" + poolId
-                    + " first=" + first + " stride=" + stride + " modulus=" + modulus);
+            throw new IllegalArgumentException("invalid placement: from=" + fromPartition + " pool=" + poolId + " first=" + first + " stride=" + stride + " modulus=" + modulus);
         }
     }
 
-    /** The id of the shard that holds a partition at or after {@link #fromPartition}. */
+    /** Returns the id of the shard that holds a partition at or after {@link #fromPartition}. */
     public int shardOf(int partition) {
         long step = (long) (partition - fromPartition) * stride;
         return ShardImage.id(poolId, (int) ((first + step) % modulus));

@@ -4,13 +4,16 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The placements of one topic in the order of their first partitions; the first begins at 0. Immutable, shared. */
+/**
+ * The placements of one topic, sorted by first partition and starting at partition 0. Immutable and shared between
+ * topics.
+ */
 public final class Placements extends AbstractList<Placement> {
     private final Placement[] placements;
 
     private Placements(Placement[] placements) {
         if (placements.length == 0 || placements[0].fromPartition() != 0) {
-            throw new IllegalArgumentException("placements must begin at partition 0");
+            throw new IllegalArgumentException("placements must start at partition 0");
         }
         for (int i = 1; i < placements.length; i++) {
             if (placements[i].fromPartition() <= placements[i - 1].fromPartition()) {
@@ -28,14 +31,14 @@ public final class Placements extends AbstractList<Placement> {
         return placements instanceof Placements same ? same : new Placements(placements.toArray(new Placement[0]));
     }
 
-    /** These and one more, for the partitions that a topic gains. */
+    /** Appends a placement for partitions that are added to the topic. */
     public Placements and(Placement next) {
         Placement[] more = Arrays.copyOf(placements, placements.length + 1);
         more[placements.length] = next;
         return new Placements(more);
     }
 
-    /** The shard of a partition that exists; O(number of times the topic was extended). */
+    /** Returns the shard of an existing partition, in time linear in the number of placements. */
     public int shardOf(int partition) {
         int i = placements.length - 1;
         while (placements[i].fromPartition() > partition) {
@@ -44,7 +47,7 @@ public final class Placements extends AbstractList<Placement> {
         return placements[i].shardOf(partition);
     }
 
-    /** The newest placement. */
+    /** Returns the latest placement. */
     public Placement last() {
         return placements[placements.length - 1];
     }

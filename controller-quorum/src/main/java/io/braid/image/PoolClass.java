@@ -1,11 +1,13 @@
 package io.braid.image;
 
-/** What a pool's shards are for. The ids are stored. */
+/** The purpose of a pool's shards. The ids are persisted. */
 public enum PoolClass {
     ORDINARY((byte) 0),
-    /** The cluster's own topics and compacted ones: beside a firehose they would make every segment worth rewriting. */
+    /**
+     * Internal and compacted topics. If they shared shards with high-volume topics, every segment would need rewriting.
+     */
     INTERNAL_AND_COMPACTED((byte) 1),
-    /** All of the pool belongs to one topic. */
+    /** A pool reserved for one topic. */
     DEDICATED((byte) 2);
 
     private final byte id;
@@ -19,9 +21,9 @@ public enum PoolClass {
     }
 
     /**
-     * The class with an id.
+     * Returns the class with the given id.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the id is unknown
      */
     public static PoolClass of(byte id) {
         for (PoolClass each : values()) {
@@ -29,6 +31,6 @@ public enum PoolClass {
                 return each;
             }
         }
-        throw new IllegalArgumentException("pool class " + id);
+        throw new IllegalArgumentException("unknown pool class " + id);
     }
 }

@@ -1,14 +1,14 @@
 package io.braid.image;
 
 /**
- * One pool of shards. Its shards have the indexes 0 to {@code shardCount - 1}; the list only grows.
+ * A pool of shards, indexed from 0 to {@code shardCount - 1}. Shards are only ever appended.
  *
- * @param replicationFactor of each of its shards
- * @param rackAware whether the replicas of a shard are spread over racks as far as there are any
- * @param wantedReplicationFactor how many replicas its shards are to have once there are brokers for them; never below
- *     the present factor
- * @param uncleanElection whether a shard without a leader may be led by a replica that was not in sync, at the cost of
- *     acknowledged records
+ * @param replicationFactor the replication factor of each shard
+ * @param rackAware whether the replicas of a shard are spread across the available racks
+ * @param wantedReplicationFactor the target replication factor once there are enough brokers; never below the
+ *     current one
+ * @param uncleanElection whether an out-of-sync replica may lead a leaderless shard, which can lose acknowledged
+ *     records
  */
 public record PoolImage(
         int id,
@@ -18,18 +18,18 @@ public record PoolImage(
         int shardCount,
         int wantedReplicationFactor,
         boolean uncleanElection) {
-    /** A pool that has the replicas it is to have, and elects cleanly. */
+    /** Creates a pool at its target replication factor, with unclean elections disabled. */
     public PoolImage(int id, PoolClass poolClass, int replicationFactor, boolean rackAware, int shardCount) {
         this(id, poolClass, replicationFactor, rackAware, shardCount, replicationFactor, false);
     }
 
-    /** The same pool with more shards. */
+    /** Returns a copy with a higher shard count. */
     public PoolImage withShards(int count) {
         return new PoolImage(
                 id, poolClass, replicationFactor, rackAware, count, wantedReplicationFactor, uncleanElection);
     }
 
-    /** The same pool, which wants no fewer replicas than before. */
+    /** Returns a copy with new settings. The target replication factor never decreases. */
     public PoolImage with(int newReplicationFactor, int wanted, boolean nowUnclean) {
         int most = Math.max(wantedReplicationFactor, Math.max(wanted, newReplicationFactor));
         return new PoolImage(id, poolClass, newReplicationFactor, rackAware, shardCount, most, nowUnclean);

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Settings of topics whose names begin alike: of the prefixes of a name the longest that has a setting gives it. The cluster's own topics
- * are under no rule. Immutable, with structural sharing; a topic's rules are found as its ACLs are, see {@link ResourceRules}.
+ * The configs of topics that share a name prefix. For each key, the longest matching prefix that sets it wins. Rules do
+ * not apply to internal topics. Immutable, with structural sharing. A topic's rules are looked up like its ACLs; see
+ * {@link ResourceRules}.
  */
 public final class PrefixRules {
-    /** No rules. */
     public static final PrefixRules NONE = new PrefixRules(ResourceRules.empty());
 
     /** As in Kafka's {@code ResourceType}. */
@@ -22,14 +22,14 @@ public final class PrefixRules {
         this.rules = rules;
     }
 
-    /** What is set for one prefix. */
+    /** The configs for one prefix. */
     public record Rule(ResourceName pattern, Configs settings) implements ResourceRules.Element {
         public String prefix() {
             return pattern.name();
         }
     }
 
-    /** All rules that a name falls under, the longest prefix first. */
+    /** Returns all rules that match a topic name, longest prefix first. */
     public List<Rule> of(String topic) {
         if (rules.size() == 0) {
             return List.of();
@@ -40,12 +40,12 @@ public final class PrefixRules {
         return found;
     }
 
-    /** What is set on a topic, or else by a rule. */
+    /** Returns the topic's own configs merged over those from rules. */
     public Configs settings(TopicImage topic) {
         return topic.internal() ? topic.configs() : settings(topic.name(), topic.configs());
     }
 
-    /** What a topic with a name has if this is set on it; not one of the cluster's own. */
+    /** Returns the given configs merged over those from the rules for a non-internal topic with this name. */
     public Configs settings(String topic, Configs own) {
         if (rules.size() == 0) {
             return own;
@@ -55,7 +55,7 @@ public final class PrefixRules {
         return own.over(ofRules[0]);
     }
 
-    /** From the shortest prefix to the longest; returns how many looks into tables it took. */
+    /** Visits the matching rules from the shortest prefix to the longest, and returns the number of table lookups. */
     int search(String topic, Consumer<Rule> found) {
         return rules.search(TOPIC, topic, rule -> {
             found.accept(rule);
@@ -67,7 +67,7 @@ public final class PrefixRules {
         rules.forEach(action);
     }
 
-    /** With other settings for a prefix; without a rule for it if they are empty. */
+    /** Replaces the configs for a prefix. Empty configs remove the rule. */
     PrefixRules with(String prefix, Configs settings) {
         Rule rule = new Rule(new ResourceName(TOPIC, true, prefix), settings);
         return new PrefixRules(settings.isEmpty() ? rules.without(rule) : rules.with(rule));

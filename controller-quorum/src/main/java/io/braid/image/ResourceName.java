@@ -6,23 +6,23 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Which resources a rule is about.
+ * A resource pattern.
  *
  * @param type as in Kafka's {@code ResourceType}
- * @param prefixed whether all names that begin like this one are meant; else this name, or every name where it is "*"
+ * @param prefixed whether the name is a prefix; otherwise it is a literal name, or "*" for all names
  */
 public record ResourceName(byte type, boolean prefixed, String name) {
     public ResourceName {
         Objects.requireNonNull(name);
     }
 
-    /** Whether every name that the other one means is meant. */
+    /** Returns whether this pattern matches every name that the other one does. */
     boolean includes(ResourceName other) {
         return type == other.type
                 && (isWildcard() || (prefixed ? !other.isWildcard() && other.name.startsWith(name) : equals(other)));
     }
 
-    /** Whether every name is meant. */
+    /** Returns whether this pattern matches every name. */
     boolean isWildcard() {
         return !prefixed && name.equals(ResourcePattern.WILDCARD_RESOURCE);
     }

@@ -6,22 +6,23 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Elements that are about patterns of resource names, found by the names that the patterns match. A search looks once for the
- * literal name, once for the wildcard and once for each length that prefixes have, however many elements there are. Immutable.
+ * An index of elements by resource pattern, which finds the elements that match a name. Regardless of the number of
+ * elements, a search does one lookup for the literal name, one for the wildcard, and one for each distinct prefix
+ * length. Immutable.
  *
- * @param <E> at most one for a pattern
+ * @param <E> the element type; there is at most one element per pattern
  */
 final class ResourceRules<E extends ResourceRules.Element> {
 
-    /** What has a pattern. */
+    /** A value that is keyed by a resource pattern. */
     interface Element {
         ResourceName pattern();
     }
 
-    /** Takes what a search finds. */
+    /** Receives the matches of a search. */
     @FunctionalInterface
     interface Finding<E> {
-        /** Whether to go on. */
+        /** Returns whether the search should continue. */
         boolean accept(E element);
     }
 
@@ -30,8 +31,8 @@ final class ResourceRules<E extends ResourceRules.Element> {
 
     private final HashTrie<ResourceName, E> elements;
     /**
-     * By type of resource: the lengths that prefixes have, or had since the first of these rules were made, ascending.
-     * It only saves looks, so it takes no part in comparisons.
+     * For each resource type, the ascending lengths of all prefixes that were ever added. This only saves lookups, so
+     * equality ignores it.
      */
     private final int[][] lengths;
 
@@ -56,12 +57,12 @@ final class ResourceRules<E extends ResourceRules.Element> {
         elements.forEach(action);
     }
 
-    /** Whether the test accepts some element; it is not asked about the rest. */
+    /** Returns whether any element passes the test, stopping at the first that does. */
     boolean any(Predicate<? super E> test) {
         return elements.any(test);
     }
 
-    /** With the element, in place of the one of the same pattern. */
+    /** Adds the element, replacing any with the same pattern. */
     ResourceRules<E> with(E element) {
         HashTrie.Edit<ResourceName, E> edit = elements.edit();
         edit.put(element);
@@ -75,9 +76,9 @@ final class ResourceRules<E extends ResourceRules.Element> {
     }
 
     /**
-     * Finds the elements whose patterns match a name, until one is enough.
+     * Visits the elements whose patterns match a name, until the visitor stops the search.
      *
-     * @return how many looks it took
+     * @return the number of lookups
      */
     int search(byte type, String name, Finding<? super E> finding) {
         int looks = 1;
@@ -151,7 +152,7 @@ final class ResourceRules<E extends ResourceRules.Element> {
         return elements.size();
     }
 
-    /** Hashes go over the name from the front, so that those of all its prefixes come out on the way. */
+    /** Hashes a name from left to right, so that one pass also yields the hashes of all its prefixes. */
     private static final class Keys<E extends Element> implements HashTrie.Keys<ResourceName, E> {
         @Override
         public int hash(ResourceName key) {

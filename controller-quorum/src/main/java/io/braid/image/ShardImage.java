@@ -3,20 +3,20 @@ package io.braid.image;
 import java.util.List;
 
 /**
- * One shard: the unit of replication, leadership, storage and failover. Immutable.
+ * A shard: the unit of replication, leadership, storage and failover. Immutable.
  *
- * <p>While it moves, {@code replicas} holds the brokers it moves to, in their order, and behind them those it leaves; it
- * leaves them once all that are added are in sync, as a reassignment of Kafka (KIP-455) does.
+ * <p>During a move, {@code replicas} holds the target brokers in order, followed by those being removed. They are
+ * removed once all added replicas are in sync, as in a Kafka reassignment (KIP-455).
  *
  * @param id see {@link #id(int, int)}
- * @param replicas broker ids, the preferred leader first
- * @param isr the in-sync replicas; empty only after the last one came back without a claim to its log
- * @param leader broker id, or {@link #NO_LEADER}
- * @param leaderEpoch grows with every change of leader and with every incarnation of the leader; never goes back
- * @param version grows with every change to the shard; an in-sync set is altered against it
- * @param lastKnownLeader who led last, or {@link #NO_LEADER}: what an unclean election begins with
- * @param adding those of {@code replicas} that a move under way adds, whether in sync by now or not
- * @param removing those of {@code replicas} that the shard leaves when the move is done
+ * @param replicas the broker ids, preferred leader first
+ * @param isr the in-sync replicas; empty only if the last one returned without proof that it kept its log
+ * @param leader a broker id, or {@link #NO_LEADER}
+ * @param leaderEpoch increases with every leader change and every new incarnation of the leader
+ * @param version increases with every change to the shard; an ISR change must specify the current version
+ * @param lastKnownLeader the most recent leader, or {@link #NO_LEADER}; the first choice in an unclean election
+ * @param adding the replicas that the current move adds, whether or not they are in sync yet
+ * @param removing the replicas that are removed when the move completes
  */
 public record ShardImage(
         int id,
@@ -29,9 +29,9 @@ public record ShardImage(
         List<Integer> adding,
         List<Integer> removing) {
     public static final int NO_LEADER = -1;
-    /** Shards a pool can have. */
+    /** The maximum number of shards in a pool. */
     public static final int MAX_PER_POOL = 1 << 16;
-    /** Pools a cluster can have. */
+    /** The maximum number of pools in a cluster. */
     public static final int MAX_POOLS = 1 << 15;
 
     public ShardImage {
@@ -41,7 +41,7 @@ public record ShardImage(
         removing = List.copyOf(removing);
     }
 
-    /** A shard that does not move. */
+    /** Creates a shard that is not moving. */
     public ShardImage(
             int id,
             List<Integer> replicas,
@@ -53,7 +53,10 @@ public record ShardImage(
         this(id, replicas, isr, leader, leaderEpoch, version, lastKnownLeader, List.of(), List.of());
     }
 
-    /** Shard ids are pool id x 65,536 + index in the pool, so that a placement gives them without a lookup. */
+    /**
+     * Returns the shard id: pool id x 65,536 + index in the pool. A placement can therefore compute ids without a
+     * lookup.
+     */
     public static int id(int poolId, int index) {
         return poolId << 16 | index;
     }
@@ -62,7 +65,7 @@ public record ShardImage(
         return shardId >>> 16;
     }
 
-    /** Index within the pool. */
+    /** Returns a shard's index within its pool. */
     public static int index(int shardId) {
         return shardId & (MAX_PER_POOL - 1);
     }
@@ -71,22 +74,22 @@ public record ShardImage(
         return poolId(id);
     }
 
-    /** Whether a move is under way. */
+    /** Returns whether a move is in progress. */
     public boolean moving() {
         return !adding.isEmpty() || !removing.isEmpty();
     }
 
-    /** The replicas there are to be once no move is under way, in order. */
+    /** Returns the replicas after any move completes, in order. */
     public List<Integer> target() {
         return without(replicas, removing);
     }
 
-    /** The replicas there were when the move began; all of them if none is under way. */
+    /** Returns the replicas from before the current move, or all replicas if the shard is not moving. */
     public List<Integer> settledReplicas() {
         return without(replicas, adding);
     }
 
-    /** The shard after an election or a change of the in-sync set; the epoch grows if the leader differs. */
+    /** Returns the shard after an election or ISR change. The leader epoch increases if the leader changes. */
     public ShardImage with(List<Integer> newIsr, int newLeader) {
         return with(newIsr, newLeader, newLeader == leader ? leaderEpoch : leaderEpoch + 1);
     }
@@ -96,26 +99,26 @@ public record ShardImage(
         return new ShardImage(id, replicas, newIsr, newLeader, newLeaderEpoch, version + 1, last, adding, removing);
     }
 
-    /** The shard with more replicas, which have to catch up before they are in sync. */
+    /** Returns the shard with additional replicas, which must catch up before they join the ISR. */
     public ShardImage withReplicas(List<Integer> newReplicas) {
         return withReplicas(newReplicas, List.of(), List.of());
     }
 
-    /** The next version of the shard, with other replicas. */
+    /** Returns the next version of the shard, with different replicas. */
     public ShardImage withReplicas(List<Integer> newReplicas, List<Integer> nowAdding, List<Integer> nowRemoving) {
         List<Integer> inSync = isr.stream().filter(newReplicas::contains).toList();
         return new ShardImage(
                 id, newReplicas, inSync, leader, leaderEpoch, version + 1, lastKnownLeader, nowAdding, nowRemoving);
     }
 
-    /** The same version of the shard with its move done, and no replica but those it moved to. */
+    /** Completes the move, keeping only the target replicas. The version does not change. */
     public ShardImage moved() {
         List<Integer> left = target();
         List<Integer> inSync = isr.stream().filter(left::contains).toList();
         return new ShardImage(id, left, inSync, leader, leaderEpoch, version, lastKnownLeader, List.of(), List.of());
     }
 
-    /** The same version of the shard with another last-known leader. */
+    /** Sets the last known leader. The version does not change. */
     public ShardImage withLastKnown(int brokerId) {
         return new ShardImage(id, replicas, isr, leader, leaderEpoch, version, brokerId, adding, removing);
     }

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The shards of one pool, by index. Immutable, in pieces, so that a list derived from another by an {@link Edit} shares all
- * pieces in which nothing changed: a change costs two arrays of some hundred references, however many shards there are.
+ * The shards of one pool, by index. Immutable and chunked: a list derived through an {@link Edit} shares all unchanged
+ * chunks, so a change copies two arrays of a few hundred references regardless of the shard count.
  */
 final class ShardList {
     private static final int BITS = 8;
@@ -14,7 +14,7 @@ final class ShardList {
 
     static final ShardList EMPTY = new ShardList(new ShardImage[0][], 0);
 
-    /** All of {@link #PIECE} shards but the last, which is as long as is needed. */
+    /** Each chunk holds {@link #PIECE} shards, except the last, which is trimmed to size. */
     private final ShardImage[][] pieces;
 
     private final int size;
@@ -37,8 +37,11 @@ final class ShardList {
         return new Edit(this);
     }
 
-    /** The shards that are not as in an earlier list, new ones included. Costs what changed, if this was derived from it. */
-    @SuppressWarnings("ReferenceEquality") // what is shared need not be compared
+    /**
+     * Visits the shards that are new or changed since an earlier list. If this list derives from that one, the cost is
+     * proportional to the changes.
+     */
+    @SuppressWarnings("ReferenceEquality") // shared chunks need no comparison
     void changesSince(ShardList before, Consumer<ShardImage> action) {
         for (int at = 0; at < pieces.length; at++) {
             ShardImage[] now = pieces[at];
@@ -62,7 +65,10 @@ final class ShardList {
         return size;
     }
 
-    /** Changes to a list: pieces that it copied are changed in place. Owned by one thread; dead after {@link #done}. */
+    /**
+     * A mutable edit of a list, which copies each chunk on its first write. Owned by one thread; unusable after
+     * {@link #done}.
+     */
     static final class Edit {
         private final ShardList from;
         private ShardImage[][] pieces;
@@ -79,7 +85,7 @@ final class ShardList {
             return size;
         }
 
-        /** Puts a shard in place of the one with this index, or behind the last. */
+        /** Replaces the shard at this index, or appends one. */
         void put(int index, ShardImage shard) {
             Objects.checkIndex(index, size + 1);
             int at = index >>> BITS;

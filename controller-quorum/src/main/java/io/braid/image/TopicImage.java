@@ -6,9 +6,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** One topic. Immutable; 48 bytes beside its name, since placements and configs are shared with other topics. */
+/** A topic. Immutable. Uses 48 bytes plus its name, because placements and configs are shared with other topics. */
 public final class TopicImage {
-    /** The setting that makes a topic a view, from its creation on: the prefix of the names of the topics that it shows. */
+    /**
+     * The config that makes a topic a view, set at creation. Its value is the name prefix of the topics that the view
+     * covers.
+     */
     public static final String VIEW_OF = "view.of";
 
     private final long idMsb;
@@ -51,7 +54,7 @@ public final class TopicImage {
         this.configs = Objects.requireNonNull(configs);
     }
 
-    /** A new object at each call: where that counts, use {@link #idMsb} and {@link #idLsb}. */
+    /** Returns the id, allocating a new object on each call. On hot paths, use {@link #idMsb} and {@link #idLsb}. */
     public Uuid id() {
         return new Uuid(idMsb, idLsb);
     }
@@ -72,7 +75,7 @@ public final class TopicImage {
         return partitionCount;
     }
 
-    /** Whether it is one of the cluster's own topics, such as {@code __consumer_offsets}. */
+    /** Returns whether this is an internal topic, such as {@code __consumer_offsets}. */
     public boolean internal() {
         return internal;
     }
@@ -81,28 +84,31 @@ public final class TopicImage {
         return placements;
     }
 
-    /** What was set on the topic; never a default. */
+    /** Returns the topic-level configs, without defaults. */
     public Configs configs() {
         return configs;
     }
 
-    /** Whether it stores nothing itself, and shows other topics: those whose names begin with {@link #viewOf}. */
+    /**
+     * Returns whether this is a view, which stores nothing and exposes the topics whose names start with
+     * {@link #viewOf}.
+     */
     public boolean isView() {
         return configs.containsKey(VIEW_OF);
     }
 
-    /** The prefix of the topics that a view shows. */
+    /** Returns the prefix of the topics that a view covers. */
     public String viewOf() {
         return Objects.requireNonNull(configs.get(VIEW_OF));
     }
 
-    /** Whether this is a view, and shows the topics of a name. */
+    /** Returns whether this is a view that covers the named topic. */
     public boolean shows(String topic) {
         return isView() && topic.startsWith(viewOf());
     }
 
     /**
-     * The id of the shard that a partition lives in.
+     * Returns the id of the shard that holds a partition.
      *
      * @throws IndexOutOfBoundsException if the topic has no such partition
      */
@@ -110,7 +116,10 @@ public final class TopicImage {
         return placements.shardOf(Objects.checkIndex(partition, partitionCount));
     }
 
-    /** The shards that have partitions of the topic, by id. Costs as many looks as there are shards, however many partitions. */
+    /**
+     * Returns the sorted ids of the shards that hold the topic's partitions. The cost depends on the shard count, not
+     * the partition count.
+     */
     public List<Integer> shardIds() {
         if (partitionCount == 1) {
             return List.of(placements.shardOf(0));
@@ -127,7 +136,7 @@ public final class TopicImage {
         return List.copyOf(ids);
     }
 
-    @SuppressWarnings("ReferenceEquality") // the question is whether the objects are shared already
+    @SuppressWarnings("ReferenceEquality") // checks whether the objects are already shared
     TopicImage with(Placements newPlacements, Configs newConfigs) {
         return newPlacements == placements && newConfigs == configs
                 ? this

@@ -6,19 +6,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What all topics whose names begin alike may have together, and what they have. Immutable; which limits a topic falls under is
- * found as ACLs are, see {@link ResourceRules}.
+ * The combined limits and usage of topics that share a name prefix. Immutable. A topic's limits are looked up like its
+ * ACLs; see {@link ResourceRules}.
  */
 public final class TopicLimits {
-    /** No limits. */
     public static final TopicLimits NONE = new TopicLimits(ResourceRules.empty());
 
     /** The limit on the number of topics. */
     public static final String TOPICS = "topics";
-    /** The limit on the number of their partitions. */
+    /** The limit on the total number of partitions. */
     public static final String PARTITIONS = "partitions";
 
-    /** The limit on the bytes that they store, each partition counted once. Brokers keep it: the metadata does not know them. */
+    /**
+     * The limit on stored bytes, excluding replication. Brokers enforce it, because the metadata does not track sizes.
+     */
     public static final String STORED_BYTES = "stored_bytes";
 
     /** As in Kafka's {@code ResourceType}. */
@@ -31,10 +32,10 @@ public final class TopicLimits {
     }
 
     /**
-     * The limits on one prefix.
+     * The limits and usage of one prefix.
      *
-     * @param topics that there are
-     * @param partitions of these topics
+     * @param topics the current number of topics
+     * @param partitions the current number of their partitions
      */
     public record Use(ResourceName pattern, Configs limits, long topics, long partitions)
             implements ResourceRules.Element {
@@ -50,32 +51,28 @@ public final class TopicLimits {
             return refusal(TOPICS, topics, moreTopics).or(() -> refusal(PARTITIONS, partitions, morePartitions));
         }
 
-        /** Why nothing may be written to these topics, when they store so much; empty if it may. */
+        /** Returns an error message if the given stored size blocks further writes to these topics. */
         public Optional<String> storedRefusal(long has) {
             String most = limits.get(STORED_BYTES);
             return most == null || has < Double.parseDouble(most)
                     ? Optional.empty()
-                    : Optional.of("Topics with the prefix " + prefix() + " may store " + (long) Double.parseDouble(most)
-                            + " bytes together (quota " + STORED_BYTES + " of topic-prefix " + prefix()
-                            + "): they have " + has + ".");
+                    : Optional.of("Topics with the prefix " + prefix() + " may store " + (long) Double.parseDouble(most) + " bytes in total (quota " + STORED_BYTES + " of topic-prefix " + prefix() + "): they have " + has + ".");
         }
 
         private Optional<String> refusal(String limit, long has, int more) {
             String most = limits.get(limit);
             return most == null || more == 0 || has + more <= Double.parseDouble(most)
                     ? Optional.empty()
-                    : Optional.of("Topics with the prefix " + prefix() + " may have " + (long) Double.parseDouble(most)
-                            + " " + limit + " together (quota " + limit + " of topic-prefix " + prefix()
-                            + "): they have " + has + ", and this asks for " + more + " more.");
+                    : Optional.of("Topics with the prefix " + prefix() + " may have " + (long) Double.parseDouble(most) + " " + limit + " in total (quota " + limit + " of topic-prefix " + prefix() + "): they have " + has + ", and the request adds " + more + ".");
         }
     }
 
-    /** All limits. */
+    /** Visits every prefix that has limits. */
     public void forEach(Consumer<Use> action) {
         uses.forEach(action);
     }
 
-    /** All that a topic falls under, from the shortest prefix to the longest. */
+    /** Returns the limits that apply to a topic, from the shortest prefix to the longest. */
     public List<Use> of(String topic) {
         if (uses.size() == 0) {
             return List.of();
@@ -88,14 +85,14 @@ public final class TopicLimits {
         return found;
     }
 
-    /** Why a topic may not get so many partitions more; empty if it may. */
+    /** Returns an error message if adding these topics and partitions would exceed a limit. */
     public Optional<String> refusal(String topic, int moreTopics, int morePartitions) {
         return of(topic).stream()
                 .flatMap(use -> use.refusal(moreTopics, morePartitions).stream())
                 .findFirst();
     }
 
-    /** After a topic came, went, or got more partitions. */
+    /** Updates the usage after a topic was created, deleted or given more partitions. */
     public TopicLimits used(String topic, int moreTopics, int morePartitions) {
         TopicLimits now = this;
         for (Use use : of(topic)) {
@@ -104,7 +101,7 @@ public final class TopicLimits {
         return now;
     }
 
-    /** With other limits on a prefix; none if they are empty. */
+    /** Replaces the limits of a prefix. Empty limits remove the entry. */
     TopicLimits with(String prefix, Configs limits, Consumer<Consumer<TopicImage>> eachTopic) {
         ResourceName pattern = new ResourceName(TOPIC, true, prefix);
         Use before = uses.get(pattern);

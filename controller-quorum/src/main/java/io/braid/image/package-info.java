@@ -1,7 +1,6 @@
 /**
- * The immutable image of the cluster: topics, shards, pools, brokers and configs at one version. Read
- * {@link io.braid.image.ClusterImage} first. An image is built only by applying
- * {@link io.braid.image.MetadataRecord}s, on controllers and brokers alike; everything here may be read from any
- * thread.
+ * The immutable metadata image of the cluster: topics, shards, pools, brokers and configs at one version. Start with
+ * {@link io.braid.image.ClusterImage}. Controllers and brokers build images only by applying
+ * {@link io.braid.image.MetadataRecord}s. Any thread may read an image.
  */
 package io.braid.image;

@@ -9,24 +9,25 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a controller with an empty directory does, given what its peers say. A wiped controller must not take part again as
- * if nothing had happened: it voted, and acknowledged entries, that it forgot. So a new cluster is made only with a
- * majority of blank controllers and nobody who knows better; where there is a cluster, it has to expect this controller.
- * Pure.
+ * The startup decision of a controller with an empty directory, based on the responses of its peers. A wiped controller
+ * must not simply rejoin, because it has forgotten its votes and the entries it acknowledged. A new cluster is
+ * therefore formed only if a majority of controllers is blank and none knows of an existing cluster. An existing
+ * cluster must expect this controller. Pure.
  *
- * @param join what to join as, if {@code kind} is JOIN
- * @param voters to start with, if {@code kind} is JOIN and this one is among them; else empty
- * @param reason in one line, for WAIT and REFUSE
+ * @param join the identity to join with, if {@code kind} is JOIN
+ * @param voters the initial voters, if {@code kind} is JOIN and this controller is already one of them; otherwise
+ *     empty
+ * @param reason a one-line explanation for WAIT and REFUSE
  */
 record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> voters, String reason) {
     enum Kind {
-        /** A new cluster, together with the others that are blank. */
+        /** Form a new cluster with the other blank controllers. */
         FORM,
-        /** The cluster expects this controller. */
+        /** Join the cluster, which expects this controller. */
         JOIN,
-        /** Too little is known. */
+        /** Wait for more information. */
         WAIT,
-        /** The cluster does not expect this controller. */
+        /** Do not start, because the cluster does not expect this controller. */
         REFUSE
     }
 
@@ -38,11 +39,11 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
     }
 
     /**
-     * Decides.
+     * Decides how to start.
      *
-     * @param controllers how many the configuration names, this one included
-     * @param claimed the generation that this controller claimed before, if it did and got no further
-     * @param answers of the others, at most one each
+     * @param controllers the number of configured controllers, including this one
+     * @param claimed the generation that this controller claimed in an earlier, incomplete start
+     * @param answers the responses of the other controllers, at most one each
      */
     static BootstrapDecision decide(
             int nodeId, int controllers, OptionalInt claimed, List<QuorumStatusResponse> answers) {
@@ -58,7 +59,7 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
         int blank = 1 + answers.size();
         return claimed.isEmpty() && blank > controllers / 2
                 ? new BootstrapDecision(Kind.FORM, Optional.empty(), List.of(), "")
-                : waiting(answers.size() + " of the " + (controllers - 1) + " other controllers answer");
+                : waiting(answers.size() + " of the " + (controllers - 1) + " other controllers responded");
     }
 
     private static BootstrapDecision inCluster(int nodeId, OptionalInt claimed, List<QuorumStatusResponse> answers) {
@@ -70,8 +71,7 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
             return refused("the other controllers belong to different clusters");
         }
         if (newest.controllers().isEmpty()) {
-            return waiting("cluster " + cluster + " has not named its controllers; one that was alone until now has to"
-                    + " name itself in controller.quorum.voters");
+            return waiting("cluster " + cluster + " has not recorded its controllers; a controller that ran alone until now must list itself in" + " controller.quorum.voters");
         }
         Optional<ControllerImage> me =
                 newest.controllers().stream().filter(c -> c.nodeId() == nodeId).findFirst();
@@ -87,8 +87,9 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
     }
 
     /**
-     * The Raft group, if this controller is in it already: then the leader sends it entries at once, as to any voter. One that does not
-     * know itself to be a voter would give up for good if it were to miss the leader before the first entry is there.
+     * Returns the Raft group if this controller is already in it, in which case the leader sends it entries
+     * immediately, as to any voter. A controller that does not know that it is a voter would give up permanently if it
+     * lost the leader before receiving the first entry.
      */
     private static List<Voter> votersWith(ControllerImage me, QuorumInfo info) {
         List<Voter> voters = info.voters().stream()
@@ -98,10 +99,7 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
     }
 
     private static BootstrapDecision notNamed(int nodeId, String cluster) {
-        return refused("cluster " + cluster + " exists and has no controller " + nodeId
-                + "; to make it one, run: braid quorum add " + nodeId
-                + "@host:controller-port (or, for one that lost its"
-                + " disk, braid quorum replace)");
+        return refused("cluster " + cluster + " exists and has no controller " + nodeId + "; to add it, run: braid quorum add " + nodeId + "@host:controller-port (or braid quorum replace, if it lost its disk)");
     }
 
     private static BootstrapDecision waiting(String reason) {

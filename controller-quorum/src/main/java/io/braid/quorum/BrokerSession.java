@@ -26,16 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's session with the controllers: it registers, sends heartbeats, keeps the image up to date and carries
- * commands. While no controller answers it keeps its last image and tries again. Thread-safe; its state belongs to one
- * thread, the session's, which never blocks.
+ * A broker's session with the controllers. It registers the broker, sends heartbeats, keeps the metadata image up to
+ * date, and submits commands. While no controller responds, it keeps the last image and retries. Thread-safe; the
+ * session thread owns all state and never blocks.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in a future of its own, or nowhere
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class BrokerSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
     private static final long CATCH_UP_GRACE_MS = 300;
 
-    /** How long another process may seem to run under the same id: longer than a session whose end was not noticed. */
+    /**
+     * How long to retry while another process appears to use the same broker id. Longer than the controllers need to
+     * expire a dead session.
+     */
     private static final Duration DUPLICATE_PATIENCE = Duration.ofSeconds(10);
 
     private final SessionConfig config;
@@ -75,16 +78,17 @@ public final class BrokerSession implements AutoCloseable {
                 (from, request, answer) -> thread.execute(() -> onHeartbeat(from, request, answer)));
     }
 
-    /** As {@link #start(SessionConfig, List, QuorumNode.FatalListener)}; what is fatal is only logged. */
+    /** Like {@link #start(SessionConfig, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
     public static BrokerSession start(SessionConfig config, List<ControllerChannel> controllers) {
         return start(config, controllers, (reason, cause) -> LOG.error("{}", reason, cause));
     }
 
     /**
-     * Starts to register; {@link #ready} tells when that is done. Stays with these controllers. Does not block.
+     * Starts a session with a fixed set of controllers, without blocking. {@link #ready} completes once the broker is
+     * registered.
      *
-     * @param controllers the session's from now on; closed with it
-     * @param fatal told when metadata cannot be read, because a newer release wrote it: the node must stop
+     * @param controllers the channels, which the session takes over and closes
+     * @param fatal notified if the metadata is unreadable because a newer release wrote it; the node must then stop
      */
     public static BrokerSession start(
             SessionConfig config, List<ControllerChannel> controllers, QuorumNode.FatalListener fatal) {
@@ -92,9 +96,10 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * As above, but follows the controllers: once the metadata names them it is connected to those and no others.
+     * Starts a session that follows changes to the quorum. Once the metadata lists the controllers, the session
+     * connects only to those.
      *
-     * @param connector for those that are not among {@code controllers}
+     * @param connector connects to controllers that are not in {@code controllers}
      */
     public static BrokerSession start(
             SessionConfig config,
@@ -114,26 +119,27 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * Complete when the broker is registered (still fenced) and {@link #image} shows it; fails with an IOException if the
-     * registration was refused for good, which its message says in one line.
+     * Returns a future that completes when the broker is registered, though still fenced, and {@link #image} reflects
+     * that. It fails with a one-line IOException if the registration is rejected permanently.
      */
     public CompletableFuture<Void> ready() {
         return ready;
     }
 
-    /** Tells the controllers that this broker may lead; complete when {@link #image} shows it unfenced. */
+    /** Asks the controllers to unfence this broker. Completes when {@link #image} shows it unfenced. */
     public CompletableFuture<Void> unfence() {
         return wish(Wish.SERVE, false);
     }
 
     /**
-     * Whether most of the controllers have answered a heartbeat within this time. If not, they may have fenced this broker without its knowing.
+     * Returns whether a majority of controllers responded to a heartbeat within the given time. If not, they may have
+     * fenced this broker without its knowledge.
      */
     public boolean isHeardWithin(Duration time) {
         return heartbeats.isHeardSince(System.nanoTime() - time.toNanos());
     }
 
-    /** Controlled shutdown: complete when this broker leads nothing any more, and is fenced. */
+    /** Starts a controlled shutdown. Completes when this broker is fenced and no longer leads any shard. */
     public CompletableFuture<Void> leave() {
         return wish(Wish.LEAVE, true);
     }
@@ -154,20 +160,23 @@ public final class BrokerSession implements AutoCloseable {
                 .orElse(true);
     }
 
-    /** The newest image this broker has. */
+    /** Returns the latest image that this broker has. */
     public ClusterImage image() {
         return images.image();
     }
 
     /**
-     * Adds a listener. It is told of images in order on the session's thread, first of one that is at least as new as what
-     * {@link #image} gives when this returns.
+     * Adds a listener, which receives images in order on the session thread. The first is at least as new as
+     * {@link #image} when this method returns.
      */
     public void onImage(ImageListener listener) {
         images.addListener(listener);
     }
 
-    /** Complete when {@link #image} is at least that new; completes on the session's thread, or at once. */
+    /**
+     * Returns a future that completes when {@link #image} reaches the version, either immediately or on the session
+     * thread.
+     */
     public CompletableFuture<Void> awaitVersion(long version) {
         if (images.image().version() >= version) {
             return CompletableFuture.completedFuture(null);
@@ -177,14 +186,14 @@ public final class BrokerSession implements AutoCloseable {
         return done;
     }
 
-    /** Of the current registration, or -1. */
+    /** Returns the epoch of the current registration, or -1. */
     public long brokerEpoch() {
         return brokerEpoch;
     }
 
     /**
-     * What the leading controller knows of the quorum; where none leads in time, what another one knows. Fails with a
-     * {@link TimeoutException} if no controller answers.
+     * Returns the quorum state from the active controller, or from another controller if none becomes active in time.
+     * Fails with a {@link TimeoutException} if no controller responds.
      */
     public CompletableFuture<QuorumInfo> quorum() {
         CompletableFuture<QuorumInfo> info = new CompletableFuture<>();
@@ -202,7 +211,7 @@ public final class BrokerSession implements AutoCloseable {
             if (leads || (late && failure == null)) {
                 info.complete(answer.info());
             } else if (late) {
-                info.completeExceptionally(new TimeoutException("no controller answers", failure));
+                info.completeExceptionally(new TimeoutException("no controller responded", failure));
             } else {
                 controllers.leaderLost(to, failure == null ? answer.leader() : Leader.UNKNOWN);
                 thread.later(() -> askForQuorum(info, deadlineNs));
@@ -211,10 +220,10 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * Sends a command to the leading controller, again and again under one request id until it is answered, so that it
-     * is applied at most once. The future never fails: when nobody answers within the configured time the result is
-     * REQUEST_TIMED_OUT, and the command may still be applied. When it completes, on the session's thread,
-     * {@link #image} shows the result.
+     * Sends a command to the active controller, retrying with the same request id so that it is applied at most once.
+     * The future never fails: if no response arrives within the configured timeout, the result is REQUEST_TIMED_OUT and
+     * the command may still be applied. The future completes on the session thread, after {@link #image} reflects the
+     * result.
      */
     public CompletableFuture<CommandResult> submit(Command command) {
         CommandSender.Pending pending = commands.pending(command);
@@ -243,7 +252,8 @@ public final class BrokerSession implements AutoCloseable {
                 registering = false;
                 refused(answer.message());
             } else if (failure == null && answer.error() == Errors.INVALID_REQUEST) {
-                // Decided and kept under its number, so the next try needs another: the cluster was not created yet.
+                // The cluster does not exist yet. That result is stored under this sequence, so the retry needs a new
+                // one.
                 commands.finished(registration);
                 thread.later(this::register);
             } else {
@@ -253,7 +263,10 @@ public final class BrokerSession implements AutoCloseable {
         });
     }
 
-    /** At the start of a broker this is an answer; later it means that the broker has no place in the cluster any more. */
+    /**
+     * During startup, a rejection fails {@link #ready}. Later it is fatal, because the cluster no longer accepts this
+     * broker.
+     */
     private void refused(String message) {
         IOException refusal = new IOException("broker " + brokerId + " cannot be registered: " + message);
         if (!ready.completeExceptionally(refusal) && !ready.isCompletedExceptionally()) {
@@ -262,8 +275,9 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * A duplicate may be an earlier process whose end the controller has not noticed yet, and the cluster may be about to be created. Time
-     * counts from the first such answer: before, there may have been no controller for as long as it takes to start others.
+     * Returns whether a registration error is permanent. A duplicate may be an earlier process that the controller has
+     * not yet expired, and the cluster may be about to be created, so both are retried for a while. That time counts
+     * from the first rejection, because the controllers may have taken arbitrarily long to start.
      */
     private boolean refusedForGood(Errors error) {
         if (error == Errors.NOT_CONTROLLER) {
@@ -294,11 +308,11 @@ public final class BrokerSession implements AutoCloseable {
     private void onHeartbeat(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse answer) {
         boolean unknown = answer.error() == Errors.STALE_BROKER_EPOCH;
         if (unknown && request.brokerEpoch() == brokerEpoch && !registering) {
-            LOG.warn("the controllers do not know this broker any more id={}; it registers again", brokerId);
+            LOG.warn("controllers no longer know this broker, registering again id={}", brokerId);
             register();
         }
         if (from != polled && staleFeed.isStale(answer.version(), images.image().version(), System.nanoTime())) {
-            LOG.info("metadata is fetched elsewhere since it stands still from={}", polled.target());
+            LOG.info("metadata is not advancing, switching controller from={}", polled.target());
             pollFrom(from);
         }
     }
@@ -310,8 +324,9 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * A peer has metadata of this version. If it does not come within a moment from the controller that is asked, which may
-     * have stopped, the next one is asked. Any thread; cheap when {@link #image} is as new.
+     * Reports that a peer has this metadata version. If the current controller, which may have stalled, does not
+     * deliver it shortly, the session switches to the next one. Callable from any thread; cheap if {@link #image} is up
+     * to date.
      */
     public void catchUp(long version) {
         if (images.image().version() < version && catchingUp.compareAndSet(false, true)) {
@@ -323,7 +338,7 @@ public final class BrokerSession implements AutoCloseable {
         catchingUp.set(false);
         ControllerChannel other = controllers.after(polled);
         if (images.image().version() < version && !away && other != polled) {
-            LOG.info("metadata is fetched elsewhere since it is behind a peer's from={}", polled.target());
+            LOG.info("metadata is behind a peer's, switching controller from={}", polled.target());
             pollFrom(other);
         }
     }
@@ -341,7 +356,7 @@ public final class BrokerSession implements AutoCloseable {
             }
             if (failure != null || answer.error() != Errors.NONE) {
                 if (!away) {
-                    LOG.info("metadata cannot be fetched from={} cause={}", from.target(), String.valueOf(failure));
+                    LOG.info("cannot fetch metadata from={} cause={}", from.target(), String.valueOf(failure));
                 }
                 away = true;
                 puller.reset();
@@ -354,7 +369,7 @@ public final class BrokerSession implements AutoCloseable {
                 return;
             }
             if (away) {
-                LOG.info("metadata is fetched again from={}", from.target());
+                LOG.info("metadata fetch resumed from={}", from.target());
                 away = false;
             }
             onNews(answer);
@@ -367,11 +382,14 @@ public final class BrokerSession implements AutoCloseable {
             poll();
         } catch (MalformedException | IllegalStateException e) {
             ready.completeExceptionally(new IOException(e.getMessage(), e));
-            fatal.onFatal("metadata from the controllers cannot be used: " + e.getMessage(), e);
+            fatal.onFatal("cannot apply metadata from the controllers: " + e.getMessage(), e);
         }
     }
 
-    /** Ends the session without a word to the controllers: they fence the broker when they miss it. Does not block. */
+    /**
+     * Ends the session without notifying the controllers, which fence the broker when its heartbeats stop. Does not
+     * block.
+     */
     @Override
     public void close() {
         heartbeats.close();

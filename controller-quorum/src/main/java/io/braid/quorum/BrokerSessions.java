@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The brokers' sessions with this controller: who registered, who was heard of, and who is to be fenced if this controller
- * leads. Owned by the controller thread.
+ * The broker sessions on this controller. Tracks registrations and heartbeats and, while this controller is active,
+ * fences expired brokers. Owned by the controller thread.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in a future of its own, or nowhere
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 final class BrokerSessions {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
 
-    /** The newest heartbeat of a broker. */
+    /** The latest heartbeat of a broker. */
     private record Heard(long version, long atNs) {}
 
     private final QuorumNode node;
@@ -52,27 +52,31 @@ final class BrokerSessions {
         this.liveness = new Liveness(config, System.nanoTime());
     }
 
-    /** @param clusterId the cluster that the broker's data belongs to, "" for none */
+    /**
+     * Registers a broker.
+     *
+     * @param clusterId the cluster that the broker's data belongs to, or "" for none
+     */
     CompletableFuture<RegisterBrokerResponse> register(
             Proposal proposal, String clusterId, ConnectionState connection) {
         if (!(proposal.command() instanceof Command.RegisterBroker command)) {
-            return done(registerFailed(Errors.INVALID_REQUEST, "no registration"));
+            return done(registerFailed(Errors.INVALID_REQUEST, "the request does not contain a registration"));
         }
         if (!node.leads()) {
-            return done(registerFailed(Errors.NOT_CONTROLLER, "this controller does not lead"));
+            return done(registerFailed(Errors.NOT_CONTROLLER, "this is not the active controller"));
         }
         String ours = node.image().clusterId();
         if (!clusterId.isEmpty() && !ours.isEmpty() && !clusterId.equals(ours)) {
             return done(registerFailed(
                     Errors.INCONSISTENT_CLUSTER_ID,
-                    "its data belongs to cluster " + clusterId + ", the controllers to cluster " + ours));
+                    "its data belongs to cluster " + clusterId + ", but the controllers belong to cluster " + ours));
         }
         Optional<BrokerImage> registered = node.image().broker(command.brokerId());
         boolean same = registered.isPresent() && registered.get().incarnation().equals(command.incarnation());
         if (!same && liveness.connectedElsewhere(command.brokerId(), connection.id(), System.nanoTime())) {
             return done(registerFailed(
                     Errors.DUPLICATE_BROKER_REGISTRATION,
-                    "another process runs as broker " + command.brokerId() + " and is connected"));
+                    "another process is already connected as broker " + command.brokerId()));
         }
         watch(command.brokerId(), connection);
         return node.submit(proposal).thenApplyAsync(result -> registered(result, command, connection), thread);
@@ -138,7 +142,7 @@ final class BrokerSessions {
         return new BrokerHeartbeatResponse(error, "", hints.leader(), fenced, image.version());
     }
 
-    /** The end of a connection that a broker was heard of on starts its short grace. */
+    /** Starts the broker's short grace period when its connection closes. */
     private void watch(int brokerId, ConnectionState connection) {
         if (watchedConnections.add(connection.id())) {
             connection.onClose(() -> thread.execute(() -> {
@@ -148,7 +152,7 @@ final class BrokerSessions {
         }
     }
 
-    /** This controller leads from now on: it answers for every broker that is, or may be, in an in-sync set. */
+    /** Takes over as the active controller, which tracks every broker that is or may be in an ISR. */
     void startLeading(long nowNs) {
         leading = true;
         ClusterImage image = node.image();
@@ -165,17 +169,17 @@ final class BrokerSessions {
         leading = false;
     }
 
-    /** The controller stood still for a while. */
+    /** Extends all sessions after the controller has stalled. */
     void extendAll(long byNs) {
         liveness.extendAll(byNs);
     }
 
-    /** Whether {@link #expire} has anything to do. */
+    /** Returns whether {@link #expire} has anything to do. */
     boolean anyExpired(long nowNs) {
         return leading && !liveness.expired(nowNs).isEmpty();
     }
 
-    /** Fences those that were not heard of for too long: one command each. */
+    /** Fences the brokers whose sessions have expired, with one command each. */
     void expire() {
         for (Liveness.Expired gone : liveness.expired(System.nanoTime())) {
             ClusterImage image = node.image();
@@ -186,14 +190,14 @@ final class BrokerSessions {
             if (!serves || !leading) {
                 liveness.forget(gone.brokerId(), gone.brokerEpoch());
             } else if (fencing.add(gone.brokerId())) {
-                LOG.info("broker is not heard of any more id={} epoch={}", gone.brokerId(), gone.brokerEpoch());
+                LOG.info("broker session expired, fencing id={} epoch={}", gone.brokerId(), gone.brokerEpoch());
                 node.submit(new Command.FenceBroker(gone.brokerId(), gone.brokerEpoch()))
                         .whenCompleteAsync((result, failure) -> fencing.remove(gone.brokerId()), thread);
             }
         }
     }
 
-    /** The registered brokers that were heard of. */
+    /** Returns the registered brokers that have sent a heartbeat. */
     List<QuorumInfo.ObserverInfo> observers(long nowNs) {
         ClusterImage image = node.image();
         heard.keySet().removeIf(id -> image.broker(id).isEmpty());

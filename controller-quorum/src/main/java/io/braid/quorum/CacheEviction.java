@@ -8,16 +8,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread of Ratis that drops cached segments of the Raft log. A log that closes holds its lock while it waits for the end of that
- * thread, which waits for the lock if it has just found something to drop: neither ever ends, and a node that was told to stop hangs. So
- * the thread is ended before the log is closed, which Ratis has no way in for.
+ * Stops the Ratis thread that evicts cached segments of the Raft log. A closing log holds its lock while it joins that
+ * thread, and the thread waits for the same lock if it has just found a segment to evict. This deadlock hangs the
+ * node's shutdown. Ratis has no API to stop the thread first, so this class uses reflection.
  */
 final class CacheEviction {
     private static final Logger LOG = LoggerFactory.getLogger(CacheEviction.class);
 
     private CacheEviction() {}
 
-    /** To be called before a member or its server is closed; waits for a pass that is under way. */
+    /** Stops the thread, waiting for any pass in progress. Call this before closing a Raft member or its server. */
     static void end(RaftServer server) {
         try {
             RaftLog log = server.getDivision(RaftSetup.GROUP).getRaftLog();

@@ -14,11 +14,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The commands of one client on their way: each is sent again under its number until it is answered or given up, and no
- * more are unanswered than the controllers remember. Owned by the session's thread.
+ * The commands of one client that are in flight. Each is resent with the same sequence until it gets a response or is
+ * abandoned. The number in flight never exceeds the number of results that the controllers retain. Owned by the session
+ * thread.
  */
 public final class CommandSender {
-    /** A command and what waits for it. */
+    /** A command and its future. */
     public static final class Pending {
         public final Command command;
         public final CompletableFuture<CommandResult> future = new CompletableFuture<>();
@@ -45,7 +46,7 @@ public final class CommandSender {
         waiting.add(pending);
     }
 
-    /** The next command that may be sent, numbered and encoded; null if there is none. */
+    /** Returns the next command that may be sent, numbered and encoded, or null if there is none. */
     public Pending next() {
         boolean full = !unanswered.isEmpty() && nextSequence - unanswered.firstKey() >= Limits.MAX_UNANSWERED;
         if (waiting.isEmpty() || full) {
@@ -59,12 +60,12 @@ public final class CommandSender {
         return pending;
     }
 
-    /** The command was answered or given up: its number is never used again. */
+    /** Marks a command as completed or abandoned. Its sequence is never reused. */
     public void finished(Pending pending) {
         unanswered.remove(pending.sequence);
     }
 
-    /** Ends everything. */
+    /** Fails all pending commands with REQUEST_TIMED_OUT. */
     public void closeAll() {
         CommandResult closed = CommandResult.failed(Errors.REQUEST_TIMED_OUT, "the session with the controllers ended");
         waiting.forEach(pending -> pending.future.complete(closed));

@@ -6,26 +6,27 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A broker's way to one controller. The messages are the same in process and over a socket. Thread-safe; never blocks.
+ * A broker's channel to one controller. The messages are the same in process and over a socket. Thread-safe; never
+ * blocks.
  */
 public interface ControllerChannel extends AutoCloseable {
     /**
-     * Sends a request of {@link io.braid.quorum.message}. The future fails with an IOException when the controller
-     * cannot be reached or does not answer in time; whether it took the request in is then unknown.
+     * Sends a request from {@link io.braid.quorum.message}. The future fails with an IOException if the controller is
+     * unreachable or does not respond in time; the controller may still have processed the request.
      */
     CompletableFuture<ApiMessage> send(ApiMessage request, Duration timeout);
 
-    /** Node id of the controller, or -1 if it is known by its address only. */
+    /** Returns the controller's node id, or -1 if only its address is known. */
     default int nodeId() {
         return -1;
     }
 
-    /** Whether it leads to this controller at the address that it has now. */
+    /** Returns whether this channel connects to the given controller at its current address. */
     default boolean leadsTo(ControllerImage controller) {
         return target().equals(controller.host() + ":" + controller.controllerPort());
     }
 
-    /** For logs: where it leads. */
+    /** Describes the destination, for logs. */
     String target();
 
     @Override

@@ -9,14 +9,15 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What a controller does beside answering.
+ * The settings of a controller's background duties.
  *
- * @param liveness when a broker is gone
- * @param balanceInterval how often the leading controller gives leadership back to preferred leaders; zero for never
- * @param controllers those that the configuration names, for the first leader to write down; empty for one that is alone
- * @param newTopics for what brokers leave open in topics to be created
- * @param newClusterId the id of the cluster that the first leader makes; empty if somebody else makes it
- * @param maxMetadataBytes the heap that topics, configs and ACLs may use now
+ * @param liveness determines when a broker counts as failed
+ * @param balanceInterval how often the active controller restores preferred leaders; zero to disable
+ * @param controllers the configured controllers, which the first leader records in the metadata; empty for a
+ *     standalone controller
+ * @param newTopics the defaults for values that brokers leave unspecified in new topics
+ * @param newClusterId the id of the cluster that the first leader creates; empty if another party creates it
+ * @param maxMetadataBytes the current heap budget for topics, configs and ACLs
  */
 public record ControllerConfig(
         LivenessConfig liveness,
@@ -33,7 +34,7 @@ public record ControllerConfig(
         controllers = List.copyOf(controllers);
     }
 
-    /** Answers, and does nothing of its own accord but to fence. */
+    /** Returns settings for a controller whose only background duty is fencing. */
     public static ControllerConfig of(LivenessConfig liveness) {
         return new ControllerConfig(
                 liveness, Duration.ZERO, List.of(), NewTopicDefaults.NONE, Optional.empty(), () -> Long.MAX_VALUE);

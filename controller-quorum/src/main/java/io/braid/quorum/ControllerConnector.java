@@ -2,7 +2,7 @@ package io.braid.quorum;
 
 import io.braid.image.ControllerImage;
 
-/** Makes the ways to controllers that a broker learns of from the metadata. Must not block. */
+/** Creates channels to the controllers that a broker discovers in the metadata. Must not block. */
 @FunctionalInterface
 public interface ControllerConnector {
     ControllerChannel connect(ControllerImage controller);

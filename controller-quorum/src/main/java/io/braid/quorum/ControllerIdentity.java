@@ -15,8 +15,8 @@ import java.util.OptionalInt;
 import java.util.Properties;
 
 /**
- * {@code controller.properties} in the directory of the metadata log: under which generation this controller is known. A
- * controller of the first generation that began with the cluster has no such file. Blocking.
+ * The file {@code controller.properties} in the metadata log directory, which stores this controller's generation. A
+ * first-generation controller that formed the cluster has no such file. Methods block.
  */
 final class ControllerIdentity {
     static final String FILE_NAME = "controller.properties";
@@ -25,9 +25,9 @@ final class ControllerIdentity {
     private ControllerIdentity() {}
 
     /**
-     * The generation that was written; empty if none was.
+     * Returns the stored generation, or empty if there is none.
      *
-     * @throws IOException if the file cannot be read, or is that of another node
+     * @throws IOException if the file is unreadable or belongs to another node
      */
     static OptionalInt read(Path directory, int nodeId) throws IOException {
         Path file = directory.resolve(FILE_NAME);
@@ -39,7 +39,7 @@ final class ControllerIdentity {
         }
         if (!VERSION.equals(properties.getProperty("version"))
                 || !Integer.toString(nodeId).equals(properties.getProperty("node.id"))) {
-            throw new IOException(file + " is not that of node " + nodeId + ", or of a newer release");
+            throw new IOException(file + " does not belong to node " + nodeId + ", or was written by a newer release");
         }
         try {
             return OptionalInt.of(Integer.parseInt(properties.getProperty("generation")));
@@ -48,7 +48,7 @@ final class ControllerIdentity {
         }
     }
 
-    /** Writes a new file, forces it and renames it over the old one. */
+    /** Writes a new file, fsyncs it, and renames it over the old one. */
     static void write(Path directory, int nodeId, int generation) throws IOException {
         Files.createDirectories(directory);
         StringWriter text = new StringWriter();

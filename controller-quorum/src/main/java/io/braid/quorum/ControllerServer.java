@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A controller's listener for brokers: Kafka's framing, vendor API keys. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in a future of its own, or nowhere
+/** A controller's listener for brokers, which uses Kafka's framing with vendor API keys. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class ControllerServer implements AutoCloseable {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500); // brokers ask another controller
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500); // brokers retry on another controller
 
     private final StartingController starting;
     private volatile ControllerService service;
@@ -27,10 +27,11 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves. Blocks until bound.
+     * Binds the listener and starts serving. Blocks until it is bound.
      *
-     * @param group event loops, which the caller owns; not those of the brokers' listeners, so that heartbeats never wait
-     * @throws IOException when the address cannot be bound, with host and port in the message
+     * @param group event loops that the caller owns; separate from those of the broker listeners, so that
+     *     heartbeats are never delayed
+     * @throws IOException if the address cannot be bound; the message includes host and port
      */
     public static ControllerServer bind(
             ControllerService service, ServerConfig config, EventLoopGroup group, NetworkListener listener)
@@ -41,12 +42,12 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     /**
-     * Binds before there is a service. Until {@link #serve} it tells those who ask for the quorum's status whether this
-     * controller is blank, which is how a new quorum finds itself; whoever asks for anything else hears that it does not
-     * lead. Blocks until bound.
+     * Binds the listener before the service exists, and blocks until it is bound. Until {@link #serve} is called,
+     * quorum status responses report whether this controller is blank, which is how a new quorum forms. All other
+     * requests get NOT_CONTROLLER.
      *
-     * @param blank whether this controller never had a part in a quorum
-     * @throws IOException when the address cannot be bound, with host and port in the message
+     * @param blank whether this controller has never been part of a quorum
+     * @throws IOException if the address cannot be bound; the message includes host and port
      */
     public static ControllerServer bind(
             int nodeId, BooleanSupplier blank, ServerConfig config, EventLoopGroup group, NetworkListener listener)
@@ -56,7 +57,7 @@ public final class ControllerServer implements AutoCloseable {
         return server;
     }
 
-    /** From now on the service answers. */
+    /** Routes all further requests to the service. */
     public void serve(ControllerService answering) {
         service = answering;
     }
@@ -69,7 +70,7 @@ public final class ControllerServer implements AutoCloseable {
         }
         serving.handle(request.body(), request.connection(), false).whenComplete((response, failure) -> {
             if (failure != null) {
-                request.close("controller cannot answer: " + failure.getMessage());
+                request.close("the controller failed to handle the request: " + failure.getMessage());
             } else {
                 request.reply(response);
             }
@@ -81,16 +82,16 @@ public final class ControllerServer implements AutoCloseable {
         if (answer.isPresent()) {
             request.reply(answer.get());
         } else {
-            request.close("no request for a controller: " + request.body().apiKey());
+            request.close("not a controller request: " + request.body().apiKey());
         }
     }
 
-    /** The bound address, with the port that was picked if 0 was asked for. */
+    /** Returns the bound address, including the assigned port if 0 was requested. */
     public InetSocketAddress localAddress() {
         return server.localAddress();
     }
 
-    /** Stops serving; the service and the event loops stay. Blocks. */
+    /** Stops the listener, but not the service or the event loops. Blocks. */
     @Override
     public void close() {
         server.close(CLOSE_TIMEOUT);

@@ -31,16 +31,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is asked of a controller, apart from how the requests get here, and what it does while it leads. Thread-safe:
- * requests enter from any thread, and the parts belong to one thread, the controller thread, which never blocks:
- * {@link BrokerSessions} registration and heartbeats, {@link MetadataPolls} metadata by long poll, {@link QuorumRequests}
- * the quorum itself, {@link LeaderDuties} what nobody asks for. Commands go to the {@link QuorumNode}.
+ * Handles controller requests independently of the transport, and runs the duties of the active controller.
+ * Thread-safe: requests arrive on any thread, and the controller thread, which never blocks, owns these parts:
+ *
+ * <ul>
+ * <li>{@link BrokerSessions}: registration and heartbeats
+ * <li>{@link MetadataPolls}: long polls for metadata
+ * <li>{@link QuorumRequests}: quorum status and changes
+ * <li>{@link LeaderDuties}: background duties
+ * </ul>
+ *
+ * <p>Commands go to the {@link QuorumNode}.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in a future of its own, or nowhere
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class ControllerService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerService.class);
     private static final long TICK_MS = 50;
-    /** A tick that comes this much late means that the controller itself stood still. */
+    /** A tick that is this late indicates that the controller itself stalled. */
     private static final long STALL_NS = 500_000_000L;
 
     private final QuorumNode node;
@@ -57,7 +64,7 @@ public final class ControllerService implements AutoCloseable {
     private boolean leading;
     private long lastTickNs = System.nanoTime();
 
-    /** A controller that does nothing of its own accord but to fence. */
+    /** Creates a controller whose only background duty is fencing. */
     public ControllerService(QuorumNode node, LivenessConfig liveness) {
         this(node, ControllerConfig.of(liveness));
     }
@@ -88,16 +95,16 @@ public final class ControllerService implements AutoCloseable {
         return executor;
     }
 
-    /** A way to this controller from the same process: the same messages, no socket. */
+    /** Returns an in-process channel to this controller, with the same messages but no socket. */
     public ControllerChannel channel() {
         return new LocalControllerChannel(this, node.self().nodeId());
     }
 
     /**
-     * Answers a request of {@link io.braid.quorum.message}; the future completes on any thread and does not fail but when
-     * the request is none of those, or the service is closed.
+     * Handles a request from {@link io.braid.quorum.message}. The future completes on any thread, and fails only if the
+     * request type is unknown or the service is closed.
      *
-     * @param local whether the caller is in this process and takes an image for an answer
+     * @param local whether the caller is in this process and can receive an image object in the response
      */
     CompletableFuture<ApiMessage> handle(ApiMessage request, ConnectionState connection, boolean local) {
         CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
@@ -138,7 +145,7 @@ public final class ControllerService implements AutoCloseable {
         if (request instanceof RegisterBrokerRequest register) {
             Optional<Proposal> proposal = decode(register.proposal());
             return proposal.isEmpty()
-                    ? done(new RegisterBrokerResponse(Errors.INVALID_REQUEST, "no registration", hints.leader(), -1, 0))
+                    ? done(new RegisterBrokerResponse(Errors.INVALID_REQUEST, "the request does not contain a registration", hints.leader(), -1, 0))
                     : brokers.register(proposal.get(), register.clusterId(), connection);
         }
         if (request instanceof QuorumStatusRequest) {
@@ -148,13 +155,13 @@ public final class ControllerService implements AutoCloseable {
             return quorum.alter(alter);
         }
         return CompletableFuture.failedFuture(
-                new IllegalArgumentException("no request for a controller: " + request.apiKey()));
+                new IllegalArgumentException("not a controller request: " + request.apiKey()));
     }
 
     private CompletableFuture<? extends ApiMessage> submit(SubmitCommandRequest request) {
         Optional<Proposal> proposal = decode(request.proposal());
         if (proposal.isEmpty()) {
-            return done(submitted(CommandResult.failed(Errors.INVALID_REQUEST, "no command")));
+            return done(submitted(CommandResult.failed(Errors.INVALID_REQUEST, "the request does not contain a valid command")));
         }
         Proposal complete =
                 new Proposal(proposal.get().id(), newTopics.in(proposal.get().command()));
@@ -173,7 +180,7 @@ public final class ControllerService implements AutoCloseable {
         try {
             return Optional.of(CommandCodec.decode(bytes));
         } catch (MalformedException e) {
-            LOG.warn("refused a command that cannot be read: {}", e.getMessage());
+            LOG.warn("rejected a malformed command: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -184,11 +191,11 @@ public final class ControllerService implements AutoCloseable {
             long late = now - lastTickNs - TimeUnit.MILLISECONDS.toNanos(TICK_MS);
             lastTickNs = now;
             if (late > STALL_NS) {
-                LOG.warn("the controller stood still ms={}; sessions of brokers are extended", late / 1_000_000);
+                LOG.warn("controller stalled, extending broker sessions ms={}", late / 1_000_000);
                 brokers.extendAll(late);
             }
             polls.tick(now);
-            // At the end of the queue, so that heartbeats that are here already count.
+            // Queue the expiry, so that heartbeats that have already arrived are processed first.
             if (brokers.anyExpired(now)) {
                 thread.execute(brokers::expire);
             }
@@ -212,7 +219,7 @@ public final class ControllerService implements AutoCloseable {
         }
     }
 
-    /** Ends the service; what waits fails. The quorum's member stays. */
+    /** Stops the service and fails pending requests. The Raft member keeps running. */
     @Override
     public void close() {
         node.removeListener(fromQuorum);
@@ -221,7 +228,7 @@ public final class ControllerService implements AutoCloseable {
         background.shutdown();
     }
 
-    /** Brings what happens on Raft's threads to the controller thread. */
+    /** Forwards events from the Raft threads to the controller thread. */
     private final class FromQuorum implements QuorumListener {
         @Override
         public void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {
@@ -241,10 +248,10 @@ public final class ControllerService implements AutoCloseable {
                 brokers.startLeading(now);
                 duties.startLeading(now);
                 LOG.info(
-                        "controller leads node={} version={}",
+                        "controller became active node={} version={}",
                         node.self().nodeId(),
                         node.image().version());
-                tick(); // the first leader makes the cluster, which every node waits for
+                tick(); // the first leader creates the cluster, and every node waits for that
             });
         }
 

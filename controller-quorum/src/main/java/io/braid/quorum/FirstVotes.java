@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a new voter vote before a leader has told it that it does. Ratis has it refuse until then, so that a leader that dies in that
- * moment leaves the others without the majority that they need from now on, for ever. Who is asked for a vote is a voter to
- * the one that asks; and anybody may vote whatever it knows, since its log decides (Raft, 4.1). So a member that still waits for its
- * leader, and did not hear of it for as long as elections take, is told by the candidate's request that the wait is over.
- * Thread-safe.
+ * Lets a new voter vote before a leader has confirmed its membership. Ratis rejects vote requests until then, so if the
+ * leader dies at that moment, the others can never reach the new majority.
+ *
+ * <p>Voting is safe: a candidate requests votes only from its voters, and any server may vote regardless of its own
+ * configuration, because its log decides (Raft dissertation, 4.1). So if a member is still waiting for its leader and
+ * has not heard from it for an election timeout, a vote request ends the wait. Thread-safe.
  */
 final class FirstVotes implements RaftInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(FirstVotes.class);
@@ -65,11 +66,14 @@ final class FirstVotes implements RaftInterceptor {
                 server.appendEntries(endOfWait(candidate, member));
             }
         } catch (IOException | RuntimeException e) {
-            LOG.info("no vote yet for candidate={} reason={}", candidate, e.toString());
+            LOG.info("cannot vote yet candidate={} reason={}", candidate, e.toString());
         }
     }
 
-    /** An empty request of a leader, in a term of its own if there was one in this. It changes nothing but what is waited for. */
+    /**
+     * Builds an empty AppendEntries request from the candidate, in the next term if the current one had another leader.
+     * Its only effect is to end the wait.
+     */
     private AppendEntriesRequestProto endOfWait(RaftPeerId candidate, DivisionInfo member) {
         boolean led = member.getLeaderId() != null && !member.getLeaderId().equals(candidate);
         return AppendEntriesRequestProto.newBuilder()

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a broker's heartbeats to all controllers, on a thread of its own: whatever else the broker is busy with, applying a
- * large image for one, its session lives. Thread-safe.
+ * Sends a broker's heartbeats to all controllers on a dedicated thread, so that the session stays alive while the
+ * broker is busy, for example applying a large image. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // answers go to the listener
+@SuppressWarnings("FutureReturnValueIgnored") // responses go to the listener
 final class HeartbeatLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
 
-    /** Told of answers, on any thread; must not block. */
+    /** Receives responses on any thread. Must not block. */
     interface Listener {
         void onAnswer(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse answer);
     }
@@ -58,19 +58,19 @@ final class HeartbeatLoop implements AutoCloseable {
         thread.scheduleAtFixedRate(this::sendAll, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
-    /** The broker is registered under this epoch. */
+    /** Starts sending heartbeats for this broker epoch. */
     void registered(long epoch) {
         brokerEpoch = epoch;
         sendNow();
     }
 
-    /** Says it to the controllers at once, and from then on. */
+    /** Sends the desired state immediately, and in all later heartbeats. */
     void wish(Wish wanted) {
         wish = wanted;
         sendNow();
     }
 
-    /** Whether most controllers have answered since {@code System.nanoTime()} was this. */
+    /** Returns whether a majority of controllers has responded since the given {@code System.nanoTime()} value. */
     boolean isHeardSince(long sinceNs) {
         List<ControllerChannel> all = controllers.get();
         answeredNs.keySet().retainAll(all);
@@ -97,7 +97,7 @@ final class HeartbeatLoop implements AutoCloseable {
             for (ControllerChannel controller : controllers.get()) {
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
                     if (response instanceof BrokerHeartbeatResponse answer) {
-                        if (answer.error() != Errors.NOT_CONTROLLER) { // it starts, and has no say in who is fenced
+                        if (answer.error() != Errors.NOT_CONTROLLER) { // a controller that is starting has no say in fencing
                             answeredNs.put(controller, System.nanoTime());
                         }
                         listener.onAnswer(controller, heartbeat, answer);
@@ -105,7 +105,7 @@ final class HeartbeatLoop implements AutoCloseable {
                 });
             }
         } catch (RuntimeException e) {
-            LOG.error("a heartbeat failed", e);
+            LOG.error("failed to send heartbeats", e);
         }
     }
 

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest image of a broker, and who waits for a newer one. {@link #image} may be read from any thread; the rest is
- * owned by the session's thread, but for {@link #addListener}.
+ * Holds a broker's latest image and the futures that wait for a newer one. Any thread may call {@link #image} and
+ * {@link #addListener}; the session thread owns the rest.
  */
 public final class ImageHolder {
     private static final Logger LOG = LoggerFactory.getLogger(ImageHolder.class);
@@ -31,7 +31,7 @@ public final class ImageHolder {
         listeners.add(listener);
     }
 
-    /** Takes a newer image; tells the listeners, then those who wait. An older one is dropped. */
+    /** Publishes a newer image to the listeners, then completes the waiters. Ignores an older image. */
     public void advance(ClusterImage next) {
         ClusterImage before = image;
         if (next.version() <= before.version()) {
@@ -42,7 +42,7 @@ public final class ImageHolder {
             try {
                 listener.onImage(before, next);
             } catch (RuntimeException e) {
-                LOG.error("a listener of metadata failed version={}", next.version(), e);
+                LOG.error("metadata listener failed version={}", next.version(), e);
             }
         }
         List<CompletableFuture<Void>> met = new ArrayList<>();

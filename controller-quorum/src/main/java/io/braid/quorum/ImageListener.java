@@ -2,7 +2,10 @@ package io.braid.quorum;
 
 import io.braid.image.ClusterImage;
 
-/** Told of each new image in order, on one thread; must not block. {@link ClusterImage#changesSince} says what differs. */
+/**
+ * Receives each new image in order, on one thread, and must not block. {@link ClusterImage#changesSince} returns the
+ * differences.
+ */
 public interface ImageListener {
     void onImage(ClusterImage before, ClusterImage after);
 }

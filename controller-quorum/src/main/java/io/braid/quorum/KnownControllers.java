@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The controllers that a broker knows: those of its configuration until the metadata names others. {@link #all} may be
- * read from any thread; the rest is owned by the session's thread.
+ * The controllers that a broker knows: the configured ones, until the metadata lists others. Any thread may call
+ * {@link #all}; the session thread owns the rest.
  */
 final class KnownControllers implements AutoCloseable {
     private final Optional<ControllerConnector> connector;
@@ -16,7 +16,11 @@ final class KnownControllers implements AutoCloseable {
     private ControllerChannel leader;
     private List<ControllerImage> named = List.of();
 
-    /** @param connector empty for a broker that stays with the controllers it is given */
+    /**
+     * Starts with the configured controllers.
+     *
+     * @param connector empty if the broker should keep using only those
+     */
     KnownControllers(List<ControllerChannel> configured, Optional<ControllerConnector> connector) {
         if (configured.isEmpty()) {
             throw new IllegalArgumentException("no controllers");
@@ -30,12 +34,12 @@ final class KnownControllers implements AutoCloseable {
         return channels;
     }
 
-    /** The one that leads as far as is known. */
+    /** Returns the controller that is believed to be active. */
     ControllerChannel leader() {
         return leader;
     }
 
-    /** The one after another in the list, round and round. */
+    /** Returns the next controller in the list, wrapping around. */
     ControllerChannel after(ControllerChannel one) {
         return channels.get((channels.indexOf(one) + 1) % channels.size());
     }
@@ -44,14 +48,17 @@ final class KnownControllers implements AutoCloseable {
         return channels.contains(one);
     }
 
-    /** Turns to the controller that is said to lead, or to the next one. */
+    /** Switches to the hinted leader, or to the next controller. */
     void leaderLost(ControllerChannel was, Leader hint) {
         if (was == leader) {
             leader = find(hint.nodeId(), hint.host(), hint.port()).orElseGet(() -> after(was));
         }
     }
 
-    /** The metadata names the controllers there are to be: connects to new ones, closes those that are gone. */
+    /**
+     * Applies the controller list from the metadata: connects to new controllers and closes the channels to removed
+     * ones.
+     */
     void onNamed(List<ControllerImage> now) {
         if (now.isEmpty() || now.equals(named) || connector.isEmpty()) {
             return;

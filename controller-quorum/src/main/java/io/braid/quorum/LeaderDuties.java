@@ -15,15 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a controller does of its own accord while it leads: it makes the cluster if there is none, brings the Raft group in
- * line with the controllers that are named, gives pools the replicas that they wait for, and leadership of shards back to
- * preferred leaders. One thing at a time, but that all goes on while voters change: a new one may take its time, or be gone.
- * Owned by the controller thread.
+ * The background duties of the active controller. It creates the cluster if necessary, reconciles the Raft group with
+ * the desired controllers, grows pools to their target replication factor, and restores preferred leaders. One duty
+ * runs at a time, except that the others continue during a voter change, because a new voter may be slow or
+ * unreachable. Owned by the controller thread.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the next tick looks at what came of it
+@SuppressWarnings("FutureReturnValueIgnored") // the next tick checks the outcome
 final class LeaderDuties {
     private static final long MEMBERSHIP_NS = 200_000_000L;
-    /** Between attempts to hand the lead to a controller with more space, since that one may have as little. */
+    /**
+     * The pause between attempts to transfer leadership for lack of disk space, since the successor may be just as
+     * short.
+     */
     private static final long SPACE_NS = 30_000_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
@@ -45,7 +48,7 @@ final class LeaderDuties {
         this.thread = thread;
     }
 
-    /** The first balance is due a whole interval after the lead was taken: brokers are given the time to report. */
+    /** Resets the duties. The first leader balancing waits a full interval, to give brokers time to report. */
     void startLeading(long nowNs) {
         busy = false;
         votersChange = false;
@@ -56,7 +59,7 @@ final class LeaderDuties {
         balanceNs = nowNs + config.balanceInterval().toNanos();
     }
 
-    /** To be called often while this controller leads. */
+    /** Runs the next due duty. Call it frequently while this controller is active. */
     void tick(long nowNs) {
         if (busy) {
             return;
@@ -66,7 +69,7 @@ final class LeaderDuties {
             config.newClusterId().ifPresent(id -> submit(new Command.CreateCluster(id, MetadataVersion.LATEST)));
         } else if (nowNs - spaceNs >= 0 && node.isShortOfSpace()) {
             spaceNs = nowNs + SPACE_NS;
-            node.successor().ifPresent(to -> handOver(to, "little space is left here"));
+            node.successor().ifPresent(to -> handOver(to, "low on disk space"));
         } else if (nowNs - membershipNs >= 0) {
             membershipNs = nowNs + MEMBERSHIP_NS;
             if (!votersChange) {
@@ -81,13 +84,16 @@ final class LeaderDuties {
         }
     }
 
-    /** Brokers came for replicas that a pool was to have when it was made. */
+    /** Adds the replicas that a pool lacked at creation, now that there are brokers for them. */
     private void grow(Command.AlterPool pool) {
-        LOG.info("pool gets more replicas pool={} replication-factor={}", pool.poolId(), pool.replicationFactor());
+        LOG.info("adding replicas to pool pool={} replication-factor={}", pool.poolId(), pool.replicationFactor());
         submit(pool);
     }
 
-    /** Leaders give shards back themselves, without a cut in the log; this is for what they have left for long. */
+    /**
+     * Elects preferred leaders only for shards that have stayed unbalanced for several intervals. Normally leaders hand
+     * shards back themselves, which avoids log truncation.
+     */
     private void balance(ClusterImage image) {
         List<Integer> due =
                 LeaderBalance.due(image).map(Command.ElectLeaders::shardIds).orElse(List.of());
@@ -96,7 +102,7 @@ final class LeaderDuties {
         dueLastTime = Set.copyOf(due);
         leftLastTime = Set.copyOf(left);
         if (!leftForLong.isEmpty()) {
-            LOG.info("preferred leaders are elected shards={}", leftForLong.size());
+            LOG.info("electing preferred leaders shards={}", leftForLong.size());
             submit(new Command.ElectLeaders(Command.Election.PREFERRED, leftForLong));
         }
     }
@@ -112,18 +118,18 @@ final class LeaderDuties {
         MembershipPlan plan =
                 MembershipPlan.next(image.controllers(), config.controllers(), voters, heardOf, node.self());
         plan.command().ifPresent(this::submit);
-        plan.handOver().ifPresent(to -> handOver(to, "it is to leave"));
+        plan.handOver().ifPresent(to -> handOver(to, "leaving the quorum"));
         if (!plan.voters().isEmpty()) {
-            LOG.info("voters change from={} to={}", voters, plan.voters());
+            LOG.info("changing voters from={} to={}", voters, plan.voters());
             votersChange = true;
             tellWhenDone(node.setVoters(plan.voters()), "voters changed", () -> votersChange = false);
         }
     }
 
     private void handOver(Voter to, String reason) {
-        LOG.info("controller hands over to={} reason=\"{}\"", to.nodeId(), reason);
+        LOG.info("transferring controller leadership to={} reason=\"{}\"", to.nodeId(), reason);
         busy = true;
-        tellWhenDone(node.handOver(to), "lead handed over", () -> busy = false);
+        tellWhenDone(node.handOver(to), "leadership handed over", () -> busy = false);
     }
 
     private void submit(Command command) {
@@ -135,7 +141,7 @@ final class LeaderDuties {
         busy = false;
         if (result != null && !result.ok()) {
             LOG.info(
-                    "not done command={} error={} message={}",
+                    "command failed command={} error={} message={}",
                     command.getClass().getSimpleName(),
                     result.error(),
                     result.message());

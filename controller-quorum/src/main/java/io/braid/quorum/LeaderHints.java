@@ -4,12 +4,16 @@ import io.braid.image.ControllerImage;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.util.List;
 
-/** Where the controller is that leads, for those who asked another one. Thread-safe. */
+/** Provides the address of the active controller, to redirect clients that contacted another one. Thread-safe. */
 final class LeaderHints {
     private final QuorumNode node;
     private final List<ControllerImage> configured;
 
-    /** @param configured used until the image says where the controllers are */
+    /**
+     * Creates the hints.
+     *
+     * @param configured the controllers to use until the image lists their addresses
+     */
     LeaderHints(QuorumNode node, List<ControllerImage> configured) {
         this.node = node;
         this.configured = configured;

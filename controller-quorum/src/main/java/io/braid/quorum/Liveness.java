@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which brokers live, as one controller sees it: soft state, never written anywhere. Pure: times come in, in nanoseconds
- * of one clock. Owned by the controller thread.
+ * Tracks which brokers are alive from one controller's point of view. This is soft state that is never persisted. Pure:
+ * callers pass the time, in nanoseconds of one clock. Owned by the controller thread.
  */
 public final class Liveness {
     private static final class Session {
@@ -21,20 +21,24 @@ public final class Liveness {
         }
     }
 
-    /** An incarnation of a broker that is gone. */
+    /** A broker incarnation whose session has expired. */
     public record Expired(int brokerId, long brokerEpoch) {}
 
     private final LivenessConfig config;
     private final long startedNs;
     private final Map<Integer, Session> sessions = new HashMap<>();
 
-    /** @param startedNs when this controller began to listen */
+    /**
+     * Creates an empty tracker.
+     *
+     * @param startedNs the time at which this controller started listening
+     */
     public Liveness(LivenessConfig config, long startedNs) {
         this.config = config;
         this.startedNs = startedNs;
     }
 
-    /** A broker was heard of on a connection. */
+    /** Renews a broker's session after a heartbeat or registration on a connection. */
     public void heard(int brokerId, long brokerEpoch, long connection, long nowNs) {
         Session session = sessions.get(brokerId);
         if (session != null && session.brokerEpoch > brokerEpoch) {
@@ -49,7 +53,7 @@ public final class Liveness {
         session.deadlineNs = nowNs + config.sessionTimeout().toNanos();
     }
 
-    /** A connection ended; a broker that was last heard of on it has a short while to come back. */
+    /** Handles a closed connection. If the broker last used it, the broker has a short grace period to reconnect. */
     public void closed(int brokerId, long connection, long nowNs) {
         Session session = sessions.get(brokerId);
         if (session != null && session.connected && session.connection == connection) {
@@ -61,7 +65,7 @@ public final class Liveness {
         }
     }
 
-    /** Whether an incarnation of the broker is connected on another connection than this one. */
+    /** Returns whether an incarnation of the broker has a live session on a different connection. */
     public boolean connectedElsewhere(int brokerId, long connection, long nowNs) {
         Session session = sessions.get(brokerId);
         return session != null
@@ -71,9 +75,10 @@ public final class Liveness {
     }
 
     /**
-     * This controller leads from now on: a broker it never heard of gets a grace, and a longer one while this controller is young. Brokers send heartbeats to every controller, so
-     * one whose connection here has ended gets no more than if this controller had led before; as a rule it died with the
-     * controller that led, an election ago.
+     * Sets the deadlines when this controller becomes active. A broker that has never contacted it gets a grace period,
+     * which is longer shortly after the controller's start. Brokers send heartbeats to every controller, so a broker
+     * whose connection has already closed gets no extra time; it usually died together with the previous leader, one
+     * election ago.
      */
     public void startLeading(Map<Integer, Long> unfenced, long nowNs) {
         unfenced.forEach((brokerId, epoch) -> {
@@ -92,7 +97,7 @@ public final class Liveness {
         });
     }
 
-    /** The controller itself stood still: nobody is to blame for what was not heard. */
+    /** Extends all sessions after the controller itself stalled, since the brokers are not at fault. */
     public void extendAll(long byNs) {
         sessions.values().forEach(session -> session.deadlineNs += byNs);
     }
@@ -107,7 +112,7 @@ public final class Liveness {
         return gone;
     }
 
-    /** The broker was fenced, or left. */
+    /** Removes the session of a broker that was fenced or has shut down. */
     public void forget(int brokerId, long brokerEpoch) {
         Session session = sessions.get(brokerId);
         if (session != null && session.brokerEpoch == brokerEpoch) {

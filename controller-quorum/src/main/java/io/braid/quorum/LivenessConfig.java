@@ -3,13 +3,14 @@ package io.braid.quorum;
 import java.time.Duration;
 
 /**
- * How a controller that leads decides that a broker is gone.
+ * The timeouts after which the active controller considers a broker failed.
  *
- * @param sessionTimeout without a heartbeat
- * @param closedConnectionGrace after a closed connection that the same incarnation does not open again
- * @param newLeaderGrace what a new leader gives to brokers that are not connected to it
- * @param startGrace what a controller gives to brokers that it never heard of, from its own start: when all machines had no power, they
- *     come back one by one, and whoever is fenced until then may be the one that has all records
+ * @param sessionTimeout the maximum time without a heartbeat
+ * @param closedConnectionGrace the time that an incarnation has to reconnect after its connection closes
+ * @param newLeaderGrace the time that a new leader gives to brokers that are not connected to it
+ * @param startGrace the time from its own start that a controller gives to brokers that have never contacted it.
+ *     After a power outage, machines return one by one, and a broker fenced too early may be the only one with all
+ *     records
  */
 public record LivenessConfig(
         Duration sessionTimeout, Duration closedConnectionGrace, Duration newLeaderGrace, Duration startGrace) {

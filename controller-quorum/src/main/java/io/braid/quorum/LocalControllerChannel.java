@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A way to the controller in the same process. Its end means to the controller what a closed connection does. */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in a future of its own, or nowhere
+/** A channel to the controller in the same process. The controller treats closing it like a closed connection. */
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 final class LocalControllerChannel implements ControllerChannel {
-    /** Apart from the ids of sockets, which count up from 0. */
+    /** Negative, to avoid the ids of socket connections, which count up from 0. */
     private static final AtomicLong IDS = new AtomicLong(-1);
 
     private final ControllerService service;

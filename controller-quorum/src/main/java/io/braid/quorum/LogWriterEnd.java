@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the thread that writes the Raft log as soon as its member closes. Left alone it looks once a second whether it is to end, which every
- * stop of a controller would wait for. It looks after each task, too, so it is given one that does nothing: the removal of no segments.
- * Ratis has no way in for that; if what this class looks for changes its name, stopping takes a second longer again.
+ * Wakes the Raft log's writer thread as soon as its member closes. By itself, the thread checks for shutdown only once
+ * per second, which would delay every controller stop. It also checks after each task, so this class submits a no-op
+ * task that purges no segments. Ratis has no API for this; if the names that this class accesses by reflection change,
+ * a stop just takes a second longer.
  */
 final class LogWriterEnd {
     private static final long LOOK_MS = 2;
@@ -29,14 +30,14 @@ final class LogWriterEnd {
         thread.start();
     }
 
-    /** Waits for the server to be closed, until {@link #forget}. */
+    /** Watches for the server to close, until {@link #forget} is called. */
     static LogWriterEnd of(RaftServer server) {
         Object writer = null;
         try {
             RaftLog log = server.getDivision(RaftSetup.GROUP).getRaftLog();
             writer = field(log, "fileLogWorker").get(log);
         } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-            LOG.debug("the writer of the metadata log ends by itself", e);
+            LOG.debug("cannot wake the metadata log writer; it will stop by itself", e);
         }
         return new LogWriterEnd(writer);
     }
@@ -60,7 +61,7 @@ final class LogWriterEnd {
                 removeNothing(writer);
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.debug("the writer of the metadata log ends by itself", e);
+            LOG.debug("cannot wake the metadata log writer; it will stop by itself", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -77,7 +78,7 @@ final class LogWriterEnd {
         }
     }
 
-    /** The server is closed. */
+    /** Stops watching once the server is closed. */
     void forget() {
         closed = true;
     }

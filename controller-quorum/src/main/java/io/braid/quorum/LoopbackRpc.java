@@ -22,8 +22,8 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 
 /**
- * What a quorum of one speaks to its peers: nothing. Log, election and snapshots are the same as with gRPC; only no port
- * is opened and none of gRPC's classes is loaded. Public because Ratis makes it by its name.
+ * A no-op Raft transport for a quorum of one. The log, elections and snapshots work as with gRPC, but no port is opened
+ * and no gRPC class is loaded. Public because Ratis instantiates it by name.
  */
 public final class LoopbackRpc implements RpcType {
     @Override

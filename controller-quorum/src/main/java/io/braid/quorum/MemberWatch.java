@@ -14,19 +14,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after this controller's member of the Raft group, on a thread of its own, for what Ratis leaves undone:
+ * Supervises this controller's Raft member on a dedicated thread, to fill gaps in Ratis:
  *
  * <ul>
- *   <li>A member that closed because it does not vote is started again: one that is being taken in closes when the leader dies before it
- *       was told that it votes, and one that was removed is to stay as it is, with the broker beside it.
- *   <li>A member that closed after an error of its own is reported: the process would live on without a controller.
- *   <li>Connections to voters that are silent are made anew ({@link SilentVoters}).
- *   <li>Term and voters are noted, since Ratis loses them when it cannot write, and the space that is left is looked at.
+ * <li>Restarts a member that closed because it is not a voter. A joining member closes if the leader dies before
+ *     confirming its membership, and a removed member should keep running, along with the broker in its process.
+ * <li>Reports a member that closed after an internal error; otherwise the process would keep running without a
+ *     controller.
+ * <li>Reconnects to unresponsive voters ({@link SilentVoters}).
+ * <li>Backs up the term and the voters, which Ratis loses if a write fails, and checks the free disk space.
  * </ul>
  */
 final class MemberWatch implements AutoCloseable {
     private static final long INTERVAL_MS = 500;
-    /** As often one that is closing is looked at until it counts as failed; one that has closed, twice: why it did is told last. */
+    /**
+     * The number of checks after which a closing member counts as failed. A closed member needs two checks, because
+     * Ratis reports the reason last.
+     */
     private static final int CLOSING_LOOKS = 20;
 
     private static final long FIRST_PAUSE_NS = 1_000_000_000L;
@@ -48,11 +52,11 @@ final class MemberWatch implements AutoCloseable {
     private long pauseNs;
 
     /**
-     * Starts with {@link #start}.
+     * Creates a watch, which {@link #start} activates.
      *
-     * @param outside whether a closed member closed because it does not vote
-     * @param directory of the metadata log
-     * @param onClosed called when the member is closed for good, perhaps more than once; must not block
+     * @param outside whether a closed member closed because it is not a voter
+     * @param directory the metadata log directory
+     * @param onClosed called, possibly more than once, when the member has closed permanently; must not block
      */
     MemberWatch(RaftServer server, BooleanSupplier outside, Path directory, MetadataSpace space, Runnable onClosed) {
         this.server = server;
@@ -92,12 +96,15 @@ final class MemberWatch implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             if (!e.toString().equals(told)) {
                 told = e.toString();
-                LOG.warn("the quorum's member cannot be looked after: {}", told);
+                LOG.warn("cannot check the Raft member: {}", told);
             }
         }
     }
 
-    /** With longer and longer pauses, until one lives for long: who was removed and does not know it asks for votes each time. */
+    /**
+     * Restarts a non-voter with exponential backoff until it stays up, because a member that does not know of its
+     * removal requests votes after each start.
+     */
     private void onMemberClosed(LifeCycle.State state, long nowNs) {
         if (!outside.getAsBoolean()) {
             closedLooks += state == LifeCycle.State.CLOSED ? CLOSING_LOOKS / 2 : 1;
@@ -113,13 +120,13 @@ final class MemberWatch implements AutoCloseable {
             try {
                 RaftSetup.startAgain(server);
             } catch (IOException | RuntimeException e) {
-                LOG.error("the quorum's member cannot be started again", e);
+                LOG.error("cannot restart the Raft member", e);
                 onClosed.run();
             }
         }
     }
 
-    /** Once the voters are agreed on; Ratis writes them at the same time. */
+    /** Backs up the term and the voters once the voters are committed, which is also when Ratis writes them. */
     private void note(RaftServer.Division division) throws IOException {
         RaftConfiguration agreed = division.getRaftConf();
         long index = agreed.getLogEntryIndex();

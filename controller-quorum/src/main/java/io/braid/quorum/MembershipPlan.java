@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The next step that brings the Raft group in line with the controllers that the metadata names: who is gone leaves first,
- * then one after the other joins. Each step is safe to take again, so a leader that fails between two leaves nothing that
- * the next one does not finish. Pure; exactly one of the parts is present, or none when nothing is to be done.
+ * The next step in reconciling the Raft group with the controllers in the metadata: removed controllers leave first,
+ * then new ones join one at a time. Each step is idempotent, so the next leader can finish the work of one that fails.
+ * Pure. At most one of the components is present.
  *
- * @param command a change to the metadata
- * @param voters what the voters are to be
- * @param handOver who is to lead instead of this controller, which is about to leave
+ * @param command a metadata change
+ * @param voters the new set of voters
+ * @param handOver the successor of this controller, which is about to leave
  */
 record MembershipPlan(Optional<Command> command, List<Voter> voters, Optional<Voter> handOver) {
     private static final MembershipPlan NOTHING = new MembershipPlan(Optional.empty(), List.of(), Optional.empty());
@@ -30,13 +30,13 @@ record MembershipPlan(Optional<Command> command, List<Voter> voters, Optional<Vo
     }
 
     /**
-     * What to do next.
+     * Returns the next step.
      *
      * @param named the controllers in the metadata
-     * @param configured the controllers in this one's configuration: the first leader writes them down
-     * @param voters of the Raft group
-     * @param heardOf those of the voters that have a part of the log, this controller included
-     * @param self this controller, which leads
+     * @param configured the controllers in this node's configuration, which the first leader records
+     * @param voters the voters of the Raft group
+     * @param heardOf the voters that have part of the log, including this controller
+     * @param self this controller, which is the leader
      */
     static MembershipPlan next(
             List<ControllerImage> named,
@@ -52,7 +52,7 @@ record MembershipPlan(Optional<Command> command, List<Voter> voters, Optional<Vo
             return new MembershipPlan(
                     Optional.of(new Command.AlterControllers(named, wanted)), List.of(), Optional.empty());
         }
-        // With the addresses that they have now: those of the Raft group may be older.
+        // Use the current addresses; those in the Raft group may be stale.
         List<Voter> staying =
                 wanted.stream().map(Voter::of).filter(v -> contains(voters, v)).toList();
         if (staying.size() < voters.size()) {
@@ -74,7 +74,7 @@ record MembershipPlan(Optional<Command> command, List<Voter> voters, Optional<Vo
         return NOTHING;
     }
 
-    /** The controllers, with those marked that have a part of the log: they must not come back with an empty disk. */
+    /** Marks the controllers that have part of the log as joined, so that they cannot return with an empty disk. */
     private static List<ControllerImage> joined(List<ControllerImage> controllers, List<Voter> heardOf) {
         List<ControllerImage> marked = new ArrayList<>(controllers.size());
         Set<Integer> seen = new HashSet<>();

@@ -12,15 +12,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest records of a controller, for brokers that are a little behind. Bounded by the number and size of records, but for those
- * of the last command, which are always there; a broker that is further behind needs a snapshot. Owned by the controller thread.
+ * A controller's recent records, for brokers that are slightly behind. Bounded by record count and size, except that
+ * the records of the last command are always retained. A broker that is further behind needs a snapshot. Owned by the
+ * controller thread.
  */
 public final class MetadataFeed {
     private static final int MAX_RECORDS = 50_000;
     private static final long MAX_BYTES = 16 << 20;
     /**
-     * Bytes of one answer, unless a single batch or chunk has more: every broker of a large cluster may have one on its way at
-     * the same time.
+     * The maximum size of a response, unless a single batch or chunk is larger. Kept small because every broker of a
+     * large cluster may have one in flight at the same time.
      */
     static final int MAX_ANSWER_BYTES = 256 << 10;
 
@@ -44,7 +45,7 @@ public final class MetadataFeed {
         return image;
     }
 
-    /** Records took the image on. */
+    /** Appends the records that advanced the image. */
     public void add(ClusterImage before, ClusterImage after, List<MetadataRecord> added) {
         if (after.version() <= image.version()) {
             return;
@@ -64,7 +65,7 @@ public final class MetadataFeed {
         }
     }
 
-    /** The image was replaced as a whole: no broker can be led here by records. */
+    /** Replaces the entire image and discards the records, which no longer lead to it. */
     public void replace(ClusterImage now) {
         if (now.version() > image.version()) {
             image = now;
@@ -75,11 +76,11 @@ public final class MetadataFeed {
     }
 
     /**
-     * Encoded batches that lead on from a version, up to a number of bytes (and {@value #MAX_ANSWER_BYTES}) but at least one; empty if that version is not
-     * one they lead on from.
+     * Returns the encoded batches that follow a version: at least one, and otherwise up to {@code maxBytes} and
+     * {@value #MAX_ANSWER_BYTES} bytes. Returns empty if no retained batch starts at that version.
      */
     public Optional<List<byte[]>> after(long version, int maxBytes) {
-        Deque<Kept> newer = new ArrayDeque<>(); // from the newest back: what is asked for is mostly the last few
+        Deque<Kept> newer = new ArrayDeque<>(); // Search from the newest batch, since most requests need only the last few.
         for (Iterator<Kept> each = kept.descendingIterator(); each.hasNext(); ) {
             Kept next = each.next();
             if (next.batch.before() < version) {

@@ -29,11 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What Ratis does not check of its files, and says about them in a way that helps nobody. A damaged file is refused with one line that
- * names it: this member may have lost what it had agreed to. Stateless; blocks.
+ * Checks Ratis's files where Ratis does not, and turns its errors into useful messages. A corrupt file prevents the
+ * start with a one-line error that names it, because this member may have lost state that it had acknowledged.
+ * Stateless; methods block.
  */
 final class MetadataFiles {
-    /** How far the log was known to be agreed on when the controller last stopped: version, term, index, crc. */
+    /** The last entry known to be committed when the controller last stopped: version, term, index, crc. */
     static final String END_FILE = "log-end";
 
     private static final String VERSION = "1";
@@ -46,16 +47,16 @@ final class MetadataFiles {
     }
 
     /**
-     * Before Ratis reads them: the file with term and vote must be there, and that with the voters must make sense. Without the latter
-     * the voters of the settings, or of the log, count. Both are made anew from the note of them, if there is one.
+     * Checks the files before Ratis reads them. The file with the term and vote must exist, and the file with the
+     * voters must be valid. If the latter is missing, the voters from the configuration or the log apply. Both files
+     * are restored from the backup, if there is one.
      *
-     * @throws IOException with one line that names the file
+     * @throws IOException with a one-line message that names the file
      */
     static void check(QuorumConfig config) throws IOException {
         Path current = current(config);
         if (!RaftSetup.formatted(config.directory())) {
-            FileUtils.deleteFully(current.getParent().toFile()); // what a first start that was cut short has left
-            // Of a log that was removed.
+            FileUtils.deleteFully(current.getParent().toFile()); // Leftovers of an interrupted first start, or of a deleted log.
             Files.deleteIfExists(config.directory().resolve(END_FILE));
             Files.deleteIfExists(config.directory().resolve(RaftStateNote.FILE));
             return;
@@ -73,12 +74,12 @@ final class MetadataFiles {
         }
         if (Files.exists(voters) && !isWhole(voters, config)) {
             throw new IOException(
-                    voters + " is damaged: restore it, or remove it if the controllers are those of the settings");
+                    voters + " is corrupt: restore it, or remove it if the configured controllers are current");
         }
     }
 
     private static void restore(Path file, byte[] content) throws IOException {
-        LOG.warn("made anew from {}, since it was damaged: {}", RaftStateNote.FILE, file);
+        LOG.warn("restoring a corrupt file from {}: {}", RaftStateNote.FILE, file);
         Path making = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 making, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -108,7 +109,7 @@ final class MetadataFiles {
         } catch (NoSuchFileException e) {
             return true;
         } catch (IOException e) {
-            return false; // not in the format
+            return false; // malformed
         }
         boolean alone = config.voters().size() == 1;
         ByteString self = config.self().toPeer().getId().toByteString();
@@ -123,9 +124,9 @@ final class MetadataFiles {
     }
 
     /**
-     * After Ratis has read them: entries that were agreed on, and those between the snapshot and the log, must be there.
+     * Checks the log after Ratis has read it. It must contain the committed entries and continue from the snapshot.
      *
-     * @throws IOException with one line that names the file, or files
+     * @throws IOException with a one-line message that names the files
      */
     static void checkEnd(QuorumConfig config, RaftServer.Division division) throws IOException {
         RaftLog log = division.getRaftLog();
@@ -140,14 +141,11 @@ final class MetadataFiles {
         if (end.isPresent()
                 && end.get().getIndex() > snapshotIndex
                 && !end.get().equals(log.getTermIndex(end.get().getIndex()))) {
-            throw new IOException("the metadata log " + logFiles(config) + " has lost entries: entry "
-                    + end.get().getIndex() + " of term " + end.get().getTerm() + " was there when the node stopped;"
-                    + " restore it, or remove " + config.directory().resolve(END_FILE)
-                    + " to go on without what was changed since");
+            throw new IOException("the metadata log " + logFiles(config) + " has lost entries: entry " + end.get().getIndex() + " of term " + end.get().getTerm() + " existed when the node stopped; restore the log, or remove " + config.directory().resolve(END_FILE) + " to continue without the lost changes");
         }
     }
 
-    /** Notes how far the log is agreed on, at a clean stop. */
+    /** Records the last committed entry on a clean shutdown. */
     static void writeEnd(QuorumConfig config, TermIndex end) throws IOException {
         CheckedProperties.write(
                 config.directory().resolve(END_FILE),
@@ -160,7 +158,7 @@ final class MetadataFiles {
                         Long.toString(end.getIndex())));
     }
 
-    /** Empty when there is none that can be used: it only helps to find damage. */
+    /** Returns empty if the file is missing or unusable, since it only helps to detect corruption. */
     private static Optional<TermIndex> readEnd(QuorumConfig config) throws IOException {
         Path file = config.directory().resolve(END_FILE);
         Optional<Properties> read = Files.exists(file) ? CheckedProperties.read(file) : Optional.empty();
@@ -176,7 +174,7 @@ final class MetadataFiles {
         }
     }
 
-    /** What Ratis failed with, as one line that names the file, as far as that can be told. */
+    /** Converts a Ratis failure to a one-line error that names the file, if it can be determined. */
     static IOException explain(QuorumConfig config, Throwable failure) {
         Deque<String> messages = new ArrayDeque<>();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -191,7 +189,7 @@ final class MetadataFiles {
         return new IOException("the metadata log cannot be opened: " + named, failure);
     }
 
-    /** The files of the log, or their directory when there are many. */
+    /** Returns the log directory with the names of its first few files. */
     private static String logFiles(QuorumConfig config) {
         Path current = current(config);
         try (Stream<Path> files = Files.list(current)) {

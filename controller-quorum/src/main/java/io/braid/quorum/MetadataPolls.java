@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Brokers that wait for news of the metadata, and what they are told. Owned by the controller thread. */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in the poll's own future
+/** Serves the brokers' long polls for metadata updates. Owned by the controller thread. */
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes the poll's future
 final class MetadataPolls {
     private static final int MAX_WAIT_MS = 60_000;
 
-    /** A broker that waits. */
+    /** A pending poll. */
     private record Poll(
             FetchMetadataRequest request,
             boolean local,
@@ -33,7 +33,11 @@ final class MetadataPolls {
         this.snapshots = new SnapshotServer(background);
     }
 
-    /** @param local whether the caller is in this process and takes an image for an answer */
+    /**
+     * Responds immediately if there are updates, and otherwise holds the request.
+     *
+     * @param local whether the caller is in this process and can receive an image object in the response
+     */
     CompletableFuture<FetchMetadataResponse> fetch(FetchMetadataRequest request, boolean local, long nowNs) {
         Poll poll = new Poll(
                 request,
@@ -58,7 +62,7 @@ final class MetadataPolls {
         answerPolls(nowNs);
     }
 
-    /** Lets those go who waited long enough. */
+    /** Completes the polls that have timed out. */
     void tick(long nowNs) {
         snapshots.expire(nowNs);
         polls.removeIf(poll -> {

@@ -7,7 +7,10 @@ import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.RecordBatch;
 
-/** Follows the cluster's metadata: what to ask for next, and the image that an answer leads to. Owned by the session's thread. */
+/**
+ * Follows the cluster metadata: builds the next fetch request and applies its response to the image. Owned by the
+ * session thread.
+ */
 public final class MetadataPuller {
     private static final int MAX_BYTES = 8 << 20;
 
@@ -28,9 +31,11 @@ public final class MetadataPuller {
     }
 
     /**
-     * The image after an answer; the same if it brought nothing (yet).
+     * Applies a response and returns the new image, or the same image if there are no updates or a snapshot is still
+     * incomplete.
      *
-     * @throws io.braid.protocol.message.MalformedException if it cannot be read, or was written by a newer release
+     * @throws io.braid.protocol.message.MalformedException if the response is malformed or comes from a newer
+     *     release
      */
     public ClusterImage onAnswer(FetchMetadataResponse answer, ClusterImage have) {
         if (answer.image().isPresent()) {
@@ -52,7 +57,7 @@ public final class MetadataPuller {
         return version == have.version() ? have : next.build(version);
     }
 
-    /** The controller was lost: what was had of a snapshot is of no use to another. */
+    /** Discards a partial snapshot after a controller switch, because another controller cannot continue it. */
     public void reset() {
         snapshotVersion = -1;
         chunksHad = 0;

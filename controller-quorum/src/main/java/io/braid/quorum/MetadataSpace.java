@@ -15,20 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Room for the metadata log on a disk that is filled by something else. A write that fails ends the member, so there is a
- * reserve that is given up when little is left: the cluster goes on with it, and topics can be deleted, but not created. With
- * that used up too, commands are refused before they are written. Thread-safe; a look takes microseconds.
+ * Protects the metadata log when something else fills its disk. A failed write kills the Raft member, so this class
+ * keeps a reserve file and releases it when space runs low. The cluster then keeps working and topics can be deleted,
+ * but not created. Once that space is exhausted too, commands are rejected before they are written. Thread-safe; a
+ * check takes microseconds.
  */
 final class MetadataSpace {
     static final String RESERVE_FILE = "reserve";
 
-    /** Thousands of entries, and what Ratis allocates for a segment ahead. */
+    /** Enough for thousands of entries, plus Ratis's segment preallocation. */
     static final long RESERVE_BYTES = 4 << 20;
 
-    /** Less than this, and the reserve is given up. */
+    /** The free space below which the reserve is released. */
     private static final long LITTLE_BYTES = 1 << 20;
 
-    /** Less than this is kept for the small files that Ratis replaces: term, vote and voters. */
+    /** The free space kept for the small files that Ratis replaces: term, vote and voters. */
     private static final long LAST_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataSpace.class);
@@ -38,7 +39,7 @@ final class MetadataSpace {
     private boolean reserved;
     private long free;
 
-    /** Makes the directory if it is missing, and begins with a look. */
+    /** Creates the directory if necessary and runs the first check. */
     MetadataSpace(Path directory) throws IOException {
         Files.createDirectories(directory);
         this.directory = directory;
@@ -47,14 +48,14 @@ final class MetadataSpace {
         look();
     }
 
-    /** Gives up the reserve, or takes it again. To be called about every second. */
+    /** Releases or reacquires the reserve. Call it about once per second. */
     synchronized void look() throws IOException {
         free = store.getUsableSpace();
         if (reserved && free < LITTLE_BYTES) {
             reserved = false;
             Files.deleteIfExists(reserve());
             LOG.warn(
-                    "little space is left for the metadata log: no topics are created directory={} free={}",
+                    "metadata log is low on disk space, rejecting topic creation directory={} free={}",
                     directory,
                     free);
             free = store.getUsableSpace();
@@ -63,7 +64,7 @@ final class MetadataSpace {
         }
     }
 
-    /** Why a command must not be written now; empty if it may. */
+    /** Returns a rejection if the command must not be written now. */
     synchronized Optional<CommandResult> refusal(Command command) {
         try {
             look();
@@ -76,7 +77,7 @@ final class MetadataSpace {
                 : Optional.empty();
     }
 
-    /** Whether another controller should lead, if there is one with more room. */
+    /** Returns whether space is so low that a controller with more space should take over. */
     synchronized boolean isShort() {
         return !reserved;
     }
@@ -98,7 +99,7 @@ final class MetadataSpace {
             }
             return true;
         } catch (IOException e) {
-            LOG.warn("no space is reserved for the metadata log: {}", e.toString());
+            LOG.warn("cannot reserve space for the metadata log: {}", e.toString());
             return false;
         }
     }

@@ -31,8 +31,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * The metadata state machine as Ratis runs it. State changes on Ratis's apply thread only; {@link #state} may be read
- * from any thread.
+ * Adapts the metadata state machine to Ratis. The state changes only on Ratis's apply thread; any thread may read
+ * {@link #state}.
  */
 final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotStorage snapshots;
@@ -65,7 +65,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         listeners.remove(listener);
     }
 
-    /** Announces a write of this controller; only announced ones are let into the log. */
+    /** Registers a write from this controller. Only registered writes are accepted into the log. */
     void announce(long callId, Submission submission) {
         submissions.put(callId, submission);
     }
@@ -74,13 +74,13 @@ final class MetadataStateMachine extends BaseStateMachine {
         submissions.remove(callId);
     }
 
-    /** From now on it is no failure when the division closes. */
+    /** Marks the shutdown as intentional, so that closing the division is not a failure. */
     void onClosing() {
         closing = true;
         snapshots.onClosing();
     }
 
-    /** Also called when the member is started again in the same process ({@link MemberWatch}). */
+    /** Loads the latest snapshot. Also called when {@link MemberWatch} restarts the member in the same process. */
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
@@ -97,8 +97,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * A snapshot is about to be installed. Ratis wants the state machine paused for it, and closes the member otherwise. While an
-     * earlier one is still being loaded this waits: Ratis would never load the later one.
+     * Prepares for a snapshot installation. Ratis closes the member unless the state machine is paused for it. Waits
+     * while an earlier snapshot is still loading, because Ratis would otherwise never load the later one.
      */
     @Override
     public void pause() {
@@ -111,7 +111,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The snapshot is there. On the apply thread. */
+    /** Loads the installed snapshot. Called on the apply thread. */
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle()
@@ -138,7 +138,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return snapshots;
     }
 
-    /** Writes come from this controller itself: the Raft port takes none from others. */
+    /** Accepts only this controller's own writes, and none from clients of the Raft port. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         Submission submission = submissions.get(request.getCallId());
@@ -148,7 +148,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 .setStateMachineContext(submission)
                 .build();
         if (submission == null) {
-            context.setException(new StateMachineException("commands are taken by the controller's listener only"));
+            context.setException(new StateMachineException("commands are accepted only on the controller listener"));
         }
         return context;
     }
@@ -180,7 +180,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Never blocks: a snapshot is written elsewhere, and Ratis is told of it (and may purge its log) once it is on disk.
+     * Starts a snapshot without blocking. Another thread writes it; once it is on disk, a later call reports it to
+     * Ratis, which may then purge its log.
      */
     @Override
     public long takeSnapshot() {
@@ -229,21 +230,21 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Whether Ratis closed the member because it does not vote: not yet, or no more. */
+    /** Returns whether Ratis closed the member because it is not yet, or no longer, a voter. */
     boolean isOutside() {
         return outside;
     }
 
-    /** The member is closed: no failure if it was to be. Any thread. */
+    /** Reports a fatal error unless the member was closed intentionally. Callable from any thread. */
     void onClosed() {
         if (!closing) {
-            fatal.onFatal("the metadata quorum's member closed itself", new IllegalStateException("division closed"));
+            fatal.onFatal("the metadata quorum member closed unexpectedly", new IllegalStateException("division closed"));
         }
     }
 
     @Override
     public void close() {
         snapshots.close();
-        pause(); // from there it can be initialized again
+        pause(); // the paused state allows another initialization
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
-/** Numbers the commands of one client that sends each of them once. Thread-safe. */
+/** Assigns request ids to the commands of a client that sends each only once. Thread-safe. */
 final class OwnCommands {
     private final Uuid client;
     private final TreeSet<Long> unanswered = new TreeSet<>();

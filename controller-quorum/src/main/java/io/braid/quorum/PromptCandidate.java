@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands for election when a voter asks for votes that cannot win, because its log ends before ours, and nobody leads. So it was after a
- * majority of controllers was restarted: they ask at once, the one that ran on refuses, and the cluster waits until that one's own
- * election time-out is over. Thread-safe.
+ * Starts an election immediately if there is no leader and a candidate cannot win because its log is behind this
+ * member's. This happens after a majority of controllers restarts: they request votes right away, the surviving
+ * controller rejects them, and the cluster would otherwise wait for that controller's election timeout. Thread-safe.
  */
 final class PromptCandidate implements RaftInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(PromptCandidate.class);
@@ -38,7 +38,7 @@ final class PromptCandidate implements RaftInterceptor {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
             public void onMessage(Q message) {
-                super.onMessage(message); // it has its answer first
+                super.onMessage(message); // respond to the candidate first
                 if (message instanceof RequestVoteRequestProto request) {
                     onRefused(request);
                 }
@@ -58,16 +58,16 @@ final class PromptCandidate implements RaftInterceptor {
                     && own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0) {
                 RaftPeerId asker = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
                 LOG.info("event=stands_for_election instead_of={} end={}", asker, own);
-                // It was away: gRPC lets a second and more pass before it connects again to whom it did not reach.
+                // The candidate was down, and gRPC waits a second or more before it reconnects to an unreachable peer.
                 SilentVoters.renew(server, asker);
                 server.startLeaderElection(takeOver(own));
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("the election comes with its time-out", e);
+            LOG.debug("cannot start an early election; waiting for the election timeout", e);
         }
     }
 
-    /** What a leader sends that hands over: it would have the same log. */
+    /** Builds the request that a leader with the same log would send to transfer leadership. */
     private StartLeaderElectionRequestProto takeOver(TermIndex end) {
         RaftPeerId self = server.getId();
         return StartLeaderElectionRequestProto.newBuilder()

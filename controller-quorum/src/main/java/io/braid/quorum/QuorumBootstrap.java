@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out how a controller is to begin: with the log it has, or, where its directory is empty, as its peers say
- * ({@link BootstrapDecision}). Blocking; for the thread that starts the node.
+ * Determines how a controller starts: from its existing log or, if its directory is empty, according to its peers
+ * ({@link BootstrapDecision}). Methods block, and run on the thread that starts the node.
  */
 public final class QuorumBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
@@ -37,11 +37,11 @@ public final class QuorumBootstrap {
     private final List<ControllerChannel> peers;
 
     /**
-     * Prepares to ask.
+     * Creates the bootstrap.
      *
-     * @param configured the controllers that the configuration names, this one included
-     * @param directory of the metadata log
-     * @param peers ways to the others, which the caller closes
+     * @param configured the configured controllers, including this one
+     * @param directory the metadata log directory
+     * @param peers channels to the other controllers, which the caller closes
      */
     public QuorumBootstrap(
             int nodeId, List<ControllerImage> configured, Path directory, List<ControllerChannel> peers) {
@@ -51,17 +51,17 @@ public final class QuorumBootstrap {
         this.peers = List.copyOf(peers);
     }
 
-    /** Whether this controller never had a part in a quorum, and did not say to one that it will. */
+    /** Returns whether this controller has never joined a quorum or claimed a place in one. */
     public boolean blank() {
         return !RaftSetup.formatted(directory) && !Files.exists(directory.resolve(ControllerIdentity.FILE_NAME));
     }
 
     /**
-     * How to begin.
+     * The parameters for starting the Raft member.
      *
-     * @param self under which generation, and where
-     * @param voters the first voters, for a new cluster, or those that there are if this one is among them; empty to wait until the
-     *     others take this one in, or where there is a log that says it
+     * @param self this controller's generation and address
+     * @param voters the initial voters of a new cluster, or the current voters if they include this controller;
+     *     empty to wait until the others add it, or if the log determines the voters
      */
     public record Start(Voter self, List<Voter> voters) {
         public Start {
@@ -70,9 +70,9 @@ public final class QuorumBootstrap {
     }
 
     /**
-     * Asks until it is clear how to begin.
+     * Queries the peers until it is clear how to start.
      *
-     * @throws IOException with one line, if this controller must not start, or it was not clear in time
+     * @throws IOException with a one-line message if this controller must not start, or on timeout
      */
     public Start await(Duration timeout) throws IOException, InterruptedException {
         OptionalInt claimed = ControllerIdentity.read(directory, nodeId);
@@ -102,12 +102,11 @@ public final class QuorumBootstrap {
                 problem = refused.get();
             }
             if (!problem.equals(told)) {
-                LOG.info("controller waits node={} reason=\"{}\"", nodeId, problem);
+                LOG.info("controller is waiting to join node={} reason=\"{}\"", nodeId, problem);
                 told = problem;
             }
             if (System.nanoTime() - deadlineNs >= 0) {
-                throw new IOException("the metadata directory is empty, and the other controllers do not say whether"
-                        + " there is a cluster: " + problem);
+                throw new IOException("the metadata directory is empty, and the other controllers have not confirmed whether a" + " cluster exists: " + problem);
             }
             Thread.sleep(ASK_AGAIN_MS);
         }
@@ -137,9 +136,9 @@ public final class QuorumBootstrap {
         return answers;
     }
 
-    /** Says to the leader that this controller begins; empty if it agreed, else why not. */
+    /** Claims this controller's generation from the leader. Returns empty on success, or the reason for the failure. */
     private Optional<String> claim(ControllerImage me) throws InterruptedException {
-        String problem = "no controller leads";
+        String problem = "there is no active controller";
         for (ControllerChannel peer : peers) {
             Optional<AlterQuorumResponse> answer = answer(
                     peer.send(AlterQuorumRequest.claim(nodeId, me.generation()), ASK_TIMEOUT),
@@ -160,7 +159,7 @@ public final class QuorumBootstrap {
             ApiMessage answer = asked.get(ASK_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS);
             return type.isInstance(answer) ? Optional.of(type.cast(answer)) : Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("a controller does not answer", e);
+            LOG.debug("a controller did not respond", e);
             return Optional.empty();
         }
     }

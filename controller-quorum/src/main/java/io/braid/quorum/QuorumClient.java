@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks the controllers about the quorum, and changes it: for the command line. Finds the leader from any of them. Blocking;
- * owned by one thread.
+ * The command line's client for describing and changing the quorum. Finds the leader through any controller. Owned by
+ * one thread; methods block.
  */
 public final class QuorumClient implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -30,17 +30,17 @@ public final class QuorumClient implements AutoCloseable {
     private SocketControllerChannel current;
 
     /**
-     * Connects when it must.
+     * Creates a client that connects on demand.
      *
-     * @param host and {@code port}: the controller listener of any controller
-     * @param group which the caller owns
-     * @param timeout after which it is given up
+     * @param host the host of any controller's listener
+     * @param group event loops that the caller owns
+     * @param timeout how long to keep retrying an operation
      */
     public QuorumClient(String host, int port, EventLoopGroup group, Duration timeout) {
         this(host, port, group, timeout, ConnectOptions.DEFAULT);
     }
 
-    /** The same for controllers whose listener speaks TLS. */
+    /** Creates a client with connection options, for controller listeners that use TLS. */
     public QuorumClient(String host, int port, EventLoopGroup group, Duration timeout, ConnectOptions options) {
         this.group = group;
         this.timeout = timeout;
@@ -50,14 +50,14 @@ public final class QuorumClient implements AutoCloseable {
     }
 
     /**
-     * What the leader knows, or what the controller that was named knows if none leads in time.
+     * Returns the status from the leader, or from the given controller if there is no leader before the timeout.
      *
-     * @throws IOException with one line, when no controller answers
+     * @throws IOException with a one-line message if no controller responds
      */
     public QuorumStatusResponse status() throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         QuorumStatusResponse last = null;
-        IOException failure = new IOException("no controller answers");
+        IOException failure = new IOException("no controller responded");
         while (true) {
             try {
                 QuorumStatusResponse answer = ask(new QuorumStatusRequest(), QuorumStatusResponse.class);
@@ -81,13 +81,14 @@ public final class QuorumClient implements AutoCloseable {
     }
 
     /**
-     * Changes who the controllers are.
+     * Changes the set of controllers.
      *
-     * @throws IOException with one line, when it was refused, or no controller leads in time; then it may have been done
+     * @throws IOException with a one-line message if the change is rejected, or if no leader responds in time, in
+     *     which case it may still have been applied
      */
     public AlterQuorumResponse alter(AlterQuorumRequest request) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
-        String problem = "no controller leads";
+        String problem = "there is no active controller";
         while (true) {
             try {
                 AlterQuorumResponse answer = ask(request, AlterQuorumResponse.class);
@@ -111,7 +112,7 @@ public final class QuorumClient implements AutoCloseable {
         }
     }
 
-    /** The controllers do not want it. */
+    /** Thrown when the controllers reject a change. */
     public static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -147,13 +148,13 @@ public final class QuorumClient implements AutoCloseable {
             if (type.isInstance(answer)) {
                 return type.cast(answer);
             }
-            throw new IOException(current.target() + " is no controller");
+            throw new IOException(current.target() + " is not a controller");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException io
                     ? io
                     : new IOException(e.getCause().toString(), e);
         } catch (TimeoutException e) {
-            throw new IOException(current.target() + " does not answer", e);
+            throw new IOException(current.target() + " did not respond", e);
         }
     }
 

@@ -7,17 +7,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What one controller needs to know.
+ * The Raft configuration of one controller.
  *
- * @param self this node; with a single voter that is not networked port 0 picks a free one
- * @param voters the first voters, itself included; empty for one that waits until the others take it in. Once there is a
- *     Raft log it says who the voters are, and this is not looked at
- * @param bindHost where the Raft server listens
- * @param directory for the Raft log and snapshots; made if missing
- * @param electionTimeoutMin and {@code electionTimeoutMax}: how long a follower waits for a leader, once it has had one
- * @param snapshotEntries how many entries are applied between snapshots
- * @param networked whether to open the Raft port; without it this is the only voter for ever
- * @param tls for the Raft port; plaintext when empty
+ * @param self this node; for a single voter without networking, port 0 selects a free port
+ * @param voters the initial voters, including this node; empty to wait until the others add it. Ignored once a Raft
+ *     log exists
+ * @param bindHost the host that the Raft server binds to
+ * @param directory the directory for the Raft log and snapshots; created if missing
+ * @param electionTimeoutMin the minimum time that a follower waits for a leader, once it has had one
+ * @param electionTimeoutMax the maximum of that time
+ * @param snapshotEntries the number of entries applied between snapshots
+ * @param networked whether to open the Raft port; without it, this node remains the only voter
+ * @param tls the TLS files for the Raft port, or empty for plaintext
  */
 public record QuorumConfig(
         Voter self,
@@ -37,11 +38,11 @@ public record QuorumConfig(
             throw new IllegalArgumentException("node " + self.nodeId() + " is not among the voters");
         }
         if (!networked && voters.size() != 1) {
-            throw new IllegalArgumentException("several voters need the network");
+            throw new IllegalArgumentException("a quorum of several voters requires networking");
         }
     }
 
-    /** Networked if there are several voters; plaintext. */
+    /** Creates a plaintext configuration that is networked unless there is exactly one voter. */
     public QuorumConfig(
             Voter self,
             List<Voter> voters,
@@ -62,19 +63,19 @@ public record QuorumConfig(
                 Optional.empty());
     }
 
-    /** A quorum of one, with the defaults. */
+    /** Returns the default configuration for a quorum of one. */
     public static QuorumConfig single(int nodeId, String host, int port, Path directory) {
         Voter self = new Voter(nodeId, 0, host, port);
         return of(self, List.of(self), directory);
     }
 
-    /** The defaults. */
+    /** Returns the default configuration. */
     public static QuorumConfig of(Voter self, List<Voter> voters, Path directory) {
         return new QuorumConfig(
                 self, voters, self.host(), directory, Duration.ofMillis(1500), Duration.ofMillis(3000), 50_000);
     }
 
-    /** The same with the Raft port open, and TLS on it if given. */
+    /** Returns a copy with the Raft port open, and with TLS if files are given. */
     public QuorumConfig networked(Optional<TlsFiles> withTls) {
         return new QuorumConfig(
                 self,

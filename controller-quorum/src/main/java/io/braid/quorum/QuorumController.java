@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One controller as a whole: its listener, its voter, and the service behind both. Starting and closing block; each is
- * called by one thread, once.
+ * A complete controller: its listener, its Raft member, and the service behind both. Starting and closing block, and
+ * each is called once, by one thread.
  */
 public final class QuorumController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);
@@ -39,14 +39,14 @@ public final class QuorumController implements AutoCloseable {
     }
 
     /**
-     * What a controller is started with.
+     * The startup settings of a controller.
      *
-     * @param raft voters that {@code service.controllers()} names replace those in here; without any it is alone, and is
-     *     started as it says
-     * @param listener for brokers and other controllers
-     * @param service what it does; it names the controllers of the configuration
-     * @param bootstrapTimeout how long peers may take to say whether there is a cluster
-     * @param peers how to connect to their listeners
+     * @param raft the Raft configuration; {@code service.controllers()} replaces its voters, and if that list is
+     *     empty, the controller runs alone with this configuration unchanged
+     * @param listener the listener for brokers and other controllers
+     * @param service the service settings, including the configured controllers
+     * @param bootstrapTimeout how long to wait for the peers to report whether a cluster exists
+     * @param peers the options for connecting to the peers' listeners
      */
     public record Settings(
             QuorumConfig raft,
@@ -64,10 +64,12 @@ public final class QuorumController implements AutoCloseable {
     }
 
     /**
-     * Binds the listener, asks the peers if the directory is empty, and starts the voter; does not wait for a leader.
+     * Binds the listener, queries the peers if the directory is empty, and starts the Raft member. Does not wait for a
+     * leader.
      *
-     * @param group event loops for the listener and for asking, which the caller owns; not those of the brokers' listeners
-     * @throws IOException with one line, when it cannot start or must not
+     * @param group event loops for the listener and the queries, which the caller owns; separate from those of the
+     *     broker listeners
+     * @throws IOException with a one-line message if the controller cannot or must not start
      */
     public static QuorumController start(
             Settings settings, EventLoopGroup group, NetworkListener network, QuorumNode.FatalListener fatal)
@@ -118,12 +120,12 @@ public final class QuorumController implements AutoCloseable {
         }
     }
 
-    /** A broker's way to this controller without a socket. */
+    /** Returns an in-process channel to this controller. */
     public ControllerChannel channel() {
         return service.channel();
     }
 
-    /** Where the listener is bound. */
+    /** Returns the listener's bound address. */
     public InetSocketAddress address() {
         return server.localAddress();
     }
@@ -133,8 +135,8 @@ public final class QuorumController implements AutoCloseable {
     }
 
     /**
-     * Gives up the lead if it has it, and stops. The service ends before the listener: connections that end now say nothing
-     * about the brokers at their other ends.
+     * Transfers leadership if this controller has it, and stops. The service stops before the listener, so that the
+     * closing connections are not mistaken for broker failures.
      */
     @Override
     public void close() {
@@ -152,14 +154,14 @@ public final class QuorumController implements AutoCloseable {
             try {
                 node.handOver(to.get()).get(HAND_OVER_MS, TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                LOG.info("controller stops without having handed over the lead reason={}", e.toString());
+                LOG.info("controller is stopping without a leadership transfer reason={}", e.toString());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    /** The controllers that a configuration names, as the first leader writes them down. */
+    /** Returns a configured controller in the form that the first leader records. */
     public static ControllerImage named(int nodeId, String host, int controllerPort, int raftPort) {
         return new ControllerImage(nodeId, 0, host, controllerPort, raftPort, false);
     }

@@ -3,13 +3,13 @@ package io.braid.quorum;
 import java.util.List;
 
 /**
- * The quorum as one controller sees it: what DescribeQuorum answers.
+ * The quorum as one controller sees it, for DescribeQuorum.
  *
- * @param leaderId node id, or -1 when unknown
+ * @param leaderId the leader's node id, or -1 if unknown
  * @param leaderEpoch the Raft term
- * @param commitIndex of the last committed entry it knows of
- * @param voters all of them; how far each has the log is known to the leader only
- * @param observers the brokers that were heard of
+ * @param commitIndex the index of the last entry known to be committed
+ * @param voters all voters; only the leader knows their log end indexes
+ * @param observers the brokers that have sent a heartbeat
  */
 public record QuorumInfo(
         int leaderId, int leaderEpoch, long commitIndex, List<VoterInfo> voters, List<ObserverInfo> observers) {
@@ -21,18 +21,18 @@ public record QuorumInfo(
     }
 
     /**
-     * One voter.
+     * A voter.
      *
-     * @param logEndIndex the index after the last entry the voter is known to have, or -1 when unknown
-     * @param silentMs since it was last heard of, or -1 when unknown
+     * @param logEndIndex the index after the last entry that the voter is known to have, or -1 if unknown
+     * @param silentMs the time since its last response, or -1 if unknown
      */
     public record VoterInfo(int nodeId, int generation, String host, int port, long logEndIndex, long silentMs) {}
 
     /**
-     * A broker: it follows the metadata and does not vote.
+     * A broker, which follows the metadata but does not vote.
      *
-     * @param logEndIndex the index after the newest metadata it said it has
-     * @param silentMs since its last heartbeat
+     * @param logEndIndex the index after the latest metadata version that it reported
+     * @param silentMs the time since its last heartbeat
      */
     public record ObserverInfo(int nodeId, long logEndIndex, long silentMs) {}
 

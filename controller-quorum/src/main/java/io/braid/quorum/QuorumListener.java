@@ -4,17 +4,17 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import java.util.List;
 
-/** Told what happens to a controller's state, on Raft's threads; must not block. */
+/** Receives changes to a controller's state, on the Raft threads. Must not block. */
 interface QuorumListener {
-    /** Records took the image on. On the apply thread, in order. */
+    /** Called in order on the apply thread after records have advanced the image. */
     default void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {}
 
-    /** The image was replaced as a whole, by a snapshot. On the apply thread, in order with {@link #onApplied}. */
+    /** Called on the apply thread after a snapshot has replaced the image, in order with {@link #onApplied}. */
     default void onReplaced(ClusterImage image) {}
 
-    /** This controller leads, and has applied all that was committed before. */
+    /** Called when this controller has become the leader and has applied all previously committed entries. */
     default void onLeading() {}
 
-    /** It leads no more. */
+    /** Called when this controller is no longer the leader. */
     default void onNotLeading() {}
 }

@@ -33,12 +33,12 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * One controller: a voter of the metadata quorum. Thread-safe. Its state machine is read in process; writes go through
- * the Raft log in process too, and only if this controller leads.
+ * One voter of the metadata quorum. Thread-safe. Reads go directly to its state machine. Writes go through the Raft log
+ * in process, and only while this controller is the leader.
  */
 public final class QuorumNode implements AutoCloseable {
     private static final long HAND_OVER_MS = 1_000;
-    /** A voter that was heard of within this time is likely to answer. */
+    /** A voter that has responded within this time is considered running. */
     private static final long RUNNING_MS = 2_000;
 
     private final QuorumConfig config;
@@ -87,14 +87,14 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     /**
-     * Starts it and returns; it may lead a moment later, see {@link #ready}. Blocks while the log and the newest snapshot
-     * are read.
+     * Starts the node, blocking while the log and the latest snapshot are read. It may become the leader later; see
+     * {@link #ready}.
      *
-     * @param fatal told once, with the reason, when this controller can no longer do its work and the process must end
-     * @throws IOException when the directory or the port cannot be used, or what is in the directory is damaged
+     * @param fatal notified once, with the reason, if this controller fails and the process must exit
+     * @throws IOException if the directory or the port is unusable, or the directory's contents are corrupt
      */
     public static QuorumNode start(QuorumConfig config, FatalListener fatal) throws IOException {
-        MetadataSpace space = new MetadataSpace(config.directory()); // first: the start may need the reserve
+        MetadataSpace space = new MetadataSpace(config.directory()); // first, because the start may need the reserve
         MetadataFiles.check(config);
         QuorumNode node;
         try {
@@ -116,19 +116,22 @@ public final class QuorumNode implements AutoCloseable {
         return node;
     }
 
-    /** Complete when this controller led for the first time, with all that was committed applied; on other voters, never. */
+    /**
+     * Returns a future that completes when this controller first becomes the leader and has applied all committed
+     * entries. It never completes on other voters.
+     */
     public CompletableFuture<Void> ready() {
         return ready;
     }
 
-    /** Complete when the image here shows that there is a cluster, whoever leads. */
+    /** Returns a future that completes when the local image contains a cluster, regardless of the leader. */
     public CompletableFuture<Void> clustered() {
         return clustered;
     }
 
     /**
-     * Proposes a command. The future never fails: NOT_CONTROLLER means that this controller does not lead, or lost the
-     * lead on the way, so that the command may have been applied; sending it again under the same id is safe.
+     * Proposes a command. The future never fails. NOT_CONTROLLER means that this controller is not the leader or lost
+     * leadership meanwhile, so the command may have been applied; resending it with the same id is safe.
      */
     public CompletableFuture<CommandResult> submit(Proposal proposal) {
         if (!stateMachine.leads()) {
@@ -146,7 +149,7 @@ public final class QuorumNode implements AutoCloseable {
         if (bytes.length > Limits.MAX_COMMAND_BYTES) {
             return CompletableFuture.completedFuture(CommandResult.failed(
                     Errors.INVALID_REQUEST,
-                    "the command takes " + bytes.length + " bytes, more than " + Limits.MAX_COMMAND_BYTES));
+                    "the command has " + bytes.length + " bytes, which exceeds the limit of " + Limits.MAX_COMMAND_BYTES));
         }
         long callId = callIds.incrementAndGet();
         Submission submission = new Submission(proposal);
@@ -173,7 +176,7 @@ public final class QuorumNode implements AutoCloseable {
         }
     }
 
-    /** Proposes a command of this controller's own, under a request id of its own. */
+    /** Proposes a command that originates from this controller, with a new request id. */
     public CompletableFuture<CommandResult> submit(Command command) {
         return ownCommands.submit(command, this::submit);
     }
@@ -182,32 +185,35 @@ public final class QuorumNode implements AutoCloseable {
         return stateMachine.state();
     }
 
-    /** The newest image. */
+    /** Returns the latest image. */
     public ClusterImage image() {
         return stateMachine.state().image();
     }
 
-    /** Whether this controller leads and has applied all that was committed before. */
+    /** Returns whether this controller is the leader and has applied all previously committed entries. */
     public boolean leads() {
         return stateMachine.leads();
     }
 
-    /** The quorum as this controller sees it; it does not know of brokers. */
+    /** Returns the quorum as this controller sees it, without brokers. */
     public QuorumInfo info() {
         return view.info();
     }
 
-    /** Node id of the leader, or -1 when unknown. */
+    /** Returns the leader's node id, or -1 if unknown. */
     int leaderId() {
         return view.leaderId();
     }
 
-    /** Whether nothing was ever agreed on by this member: it was just made, for a new cluster that has no leader yet. */
+    /**
+     * Returns whether this member has never accepted an entry, because it was just created for a new cluster that has
+     * no leader yet.
+     */
     public boolean blank() {
         return !config.voters().isEmpty() && view.blank();
     }
 
-    /** Where this controller is to be found, and who it is. */
+    /** Returns this controller's identity and Raft address. */
     public Voter self() {
         return config.self();
     }
@@ -216,14 +222,14 @@ public final class QuorumNode implements AutoCloseable {
         return view.voters();
     }
 
-    /** The shortest; a leader hears of its voters at least as often. */
+    /** Returns the minimum election timeout. A leader hears from its voters at least that often. */
     Duration electionTimeout() {
         return config.electionTimeoutMin();
     }
 
     /**
-     * Makes these the voters. Completes with whether they are; it takes as long as a new one needs to catch up. Refused
-     * where this controller does not lead.
+     * Changes the voters. Completes with whether the change succeeded, once any new voter has caught up. Fails the
+     * change if this controller is not the leader.
      */
     CompletableFuture<Boolean> setVoters(List<Voter> voters) {
         try {
@@ -243,12 +249,12 @@ public final class QuorumNode implements AutoCloseable {
         }
     }
 
-    /** Whether another controller should lead, if there is one, because this one has little space. */
+    /** Returns whether this controller is so low on disk space that another should take over. */
     boolean isShortOfSpace() {
         return space.isShort();
     }
 
-    /** The voter to hand the lead to: of those that were heard of lately the one that has the most of the log. */
+    /** Returns the best successor: the recently responsive voter with the longest log. */
     Optional<Voter> successor() {
         return info().voters().stream()
                 .filter(v -> v.nodeId() != self().nodeId() && v.silentMs() >= 0 && v.silentMs() < RUNNING_MS)
@@ -256,7 +262,7 @@ public final class QuorumNode implements AutoCloseable {
                 .map(v -> new Voter(v.nodeId(), v.generation(), v.host(), v.port()));
     }
 
-    /** Gives the lead to another voter; completes with whether it took it. */
+    /** Transfers leadership to another voter. Completes with whether the transfer succeeded. */
     CompletableFuture<Boolean> handOver(Voter to) {
         try {
             return server.transferLeadershipAsync(new TransferLeadershipRequest(
@@ -272,12 +278,12 @@ public final class QuorumNode implements AutoCloseable {
         }
     }
 
-    /** Where the Raft server listens, with the port that was picked; port 0 when it is the only voter and has none. */
+    /** Returns the Raft server's bound address. The port is 0 for a sole voter without networking. */
     public InetSocketAddress raftAddress() {
         return server.getServerRpc().getInetSocketAddress();
     }
 
-    /** Adds a listener and tells it of the image there is and of the lead, if this controller has it. */
+    /** Adds a listener, and notifies it of the current image and of this controller's leadership, if any. */
     void addListener(QuorumListener listener) {
         stateMachine.addListener(listener);
         listener.onReplaced(image());
@@ -290,7 +296,7 @@ public final class QuorumNode implements AutoCloseable {
         stateMachine.removeListener(listener);
     }
 
-    /** Lets go of what could not be used. */
+    /** Releases the resources of a failed start. */
     private void giveUp() throws IOException {
         stateMachine.onClosing();
         watch.close();
@@ -298,7 +304,7 @@ public final class QuorumNode implements AutoCloseable {
         server.close();
     }
 
-    /** Stops it, with a snapshot if much was applied since the last one. Blocks. */
+    /** Stops the node, after a snapshot if many entries were applied since the last one. Blocks. */
     @Override
     public void close() {
         stateMachine.onClosing();
@@ -319,10 +325,10 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     private static CommandResult notController() {
-        return CommandResult.failed(Errors.NOT_CONTROLLER, "this controller does not lead");
+        return CommandResult.failed(Errors.NOT_CONTROLLER, "this is not the active controller");
     }
 
-    /** Told when the node must stop. */
+    /** Notified when the node must stop. */
     public interface FatalListener {
         /** Called at most once, on any thread; must not block. */
         void onFatal(String reason, Throwable cause);

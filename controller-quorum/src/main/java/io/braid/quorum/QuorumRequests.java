@@ -16,11 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What is asked of a controller about the quorum itself. Owned by the controller thread. */
+/** Handles requests to describe and change the quorum. Owned by the controller thread. */
 final class QuorumRequests {
-    /** A controller that was not heard of for as long does not run, unless elections take longer. */
+    /**
+     * A controller that is silent for this long, or for the election timeout if that is longer, is considered stopped.
+     */
     private static final long STOPPED_MS = 3_000;
-    /** One that is heard of this much after the question does run. */
+    /** A controller that responds this long after the request arrived is considered running. */
     private static final long LATE_ANSWERS_MS = 500;
 
     private static final long LOOK_AGAIN_MS = 100;
@@ -29,7 +31,11 @@ final class QuorumRequests {
     private final LeaderHints hints;
     private final Executor thread;
 
-    /** @param thread the controller thread */
+    /**
+     * Creates the handler.
+     *
+     * @param thread the controller thread
+     */
     QuorumRequests(QuorumNode node, LeaderHints hints, Executor thread) {
         this.node = node;
         this.hints = hints;
@@ -45,22 +51,21 @@ final class QuorumRequests {
                 image.controllers());
     }
 
-    /** To be sure that a controller to be replaced does not run takes up to some seconds after it was stopped. */
+    /** Changes the quorum. A replacement can take a few seconds, to confirm that the old controller has stopped. */
     CompletableFuture<AlterQuorumResponse> alter(AlterQuorumRequest request) {
         return alter(request, System.nanoTime());
     }
 
     private CompletableFuture<AlterQuorumResponse> alter(AlterQuorumRequest request, long askedNs) {
         if (!node.leads()) {
-            return done(failed(Errors.NOT_CONTROLLER, "this controller does not lead"));
+            return done(failed(Errors.NOT_CONTROLLER, "this is not the active controller"));
         }
         ClusterImage image = node.image();
         List<ControllerImage> before = image.controllers();
         if (before.isEmpty()) {
             return done(failed(
                     Errors.INVALID_REQUEST,
-                    "the only controller is alone: name it in controller.quorum.voters and start it again, so that"
-                            + " others can reach it"));
+                    "this controller runs standalone; list it in controller.quorum.voters and restart it, so that" + " others can reach it"));
         }
         Optional<ControllerImage> found = image.controller(request.nodeId());
         Optional<String> refused = refuse(request, found, before);
@@ -81,7 +86,7 @@ final class QuorumRequests {
                                 CompletableFuture.delayedExecutor(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS, thread));
             }
         }
-        // A version is followed by one change only, so the generation was never given to another.
+        // Only one change can follow a version, so this generation is unique.
         int generation = request.change() == Change.CLAIM ? request.generation() : (int) image.version() + 1;
         List<ControllerImage> after = new ArrayList<>(before);
         found.ifPresent(after::remove);
@@ -115,11 +120,11 @@ final class QuorumRequests {
         int id = request.nodeId();
         if (request.change() == Change.ADD) {
             return found.isPresent()
-                    ? Optional.of("node " + id + " is a controller already")
-                    : request.host().isEmpty() ? Optional.of("no address") : Optional.empty();
+                    ? Optional.of("node " + id + " is already a controller")
+                    : request.host().isEmpty() ? Optional.of("the controller's address is missing") : Optional.empty();
         }
         if (found.isEmpty()) {
-            return Optional.of("node " + id + " is no controller of this cluster");
+            return Optional.of("node " + id + " is not a controller of this cluster");
         }
         return switch (request.change()) {
             case CLAIM ->
@@ -127,12 +132,15 @@ final class QuorumRequests {
                         ? Optional.of("node " + id + " is expected as generation "
                                 + found.get().generation() + ", not " + request.generation())
                         : Optional.empty();
-            case REMOVE -> controllers.size() == 1 ? Optional.of("it is the only controller") : Optional.empty();
+            case REMOVE -> controllers.size() == 1 ? Optional.of("the only controller cannot be removed") : Optional.empty();
             default -> Optional.empty();
         };
     }
 
-    /** Since the controller was heard of as a voter; for ever if it is none, or has nothing of the log. */
+    /**
+     * Returns the time since a voter last responded, or {@code Long.MAX_VALUE} if the node is not a voter or has an
+     * empty log.
+     */
     private long silentMs(int nodeId) {
         return node.info().voters().stream()
                 .filter(v -> v.nodeId() == nodeId && v.logEndIndex() > 0 && v.silentMs() >= 0)

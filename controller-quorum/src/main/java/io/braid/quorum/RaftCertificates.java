@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates of the Raft port. Ratis builds its TLS contexts once, so it is given managers that look at each handshake, of which
- * there are few, whether the files have changed. Thread-safe; reads files.
+ * The certificates of the Raft port. Ratis builds its TLS contexts only once, so it gets key and trust managers that
+ * check the files for changes on each handshake; handshakes are rare. Thread-safe; reads files.
  */
 final class RaftCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(RaftCertificates.class);
@@ -43,7 +43,11 @@ final class RaftCertificates {
 
     private record Managers(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {}
 
-    /** @throws IOException the files cannot be used */
+    /**
+     * Loads the files.
+     *
+     * @throws IOException if they are unusable
+     */
     RaftCertificates(TlsFiles files) throws IOException {
         this.files = files;
         this.taken = times();
@@ -58,7 +62,7 @@ final class RaftCertificates {
         return new Trust();
     }
 
-    /** Whether the certificate or the JVM's settings require the JDK's TLS provider. */
+    /** Returns whether the certificate or the JVM's settings require the JDK's TLS provider. */
     boolean requireJdkProvider() {
         X509ExtendedKeyManager keys = newest().keys();
         return BoringSsl.obstacle(Stream.of("RSA", "EC", "DSA")
@@ -75,7 +79,7 @@ final class RaftCertificates {
             try {
                 newest = read();
                 LOG.info("event=certificates_renewed what=\"raft\"");
-            } catch (IOException e) { // half of a renewal, perhaps: the next file that comes makes another look
+            } catch (IOException e) { // The renewal may be incomplete. The next file change triggers another attempt.
                 LOG.warn("event=certificates_not_renewed what=\"raft\" reason=\"{}\"", e.getMessage());
             }
         }

@@ -31,9 +31,9 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is set up: docs/internals/quorum.md says why each of these. */
+/** Configures Ratis. docs/internals/quorum.md explains each setting. */
 final class RaftSetup {
-    /** One cluster has one metadata group; its id needs to be known before the cluster has an id. */
+    /** The id of the cluster's only Raft group. It is fixed, because it is needed before the cluster has an id. */
     static final RaftGroupId GROUP =
             RaftGroupId.valueOf(UUID.nameUUIDFromBytes("braid-metadata".getBytes(StandardCharsets.UTF_8)));
 
@@ -41,15 +41,20 @@ final class RaftSetup {
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("17MB");
     private static final SizeInBytes MESSAGE_LIMIT = SizeInBytes.valueOf("32MB");
 
-    /** Eight are under way at a time and have 24 s, so that 100 KB/s are enough for a snapshot of any size. */
+    /**
+     * Eight chunks are in flight at a time with a timeout of 24 s, so 100 KB/s is enough for a snapshot of any size.
+     */
     private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf("256KB");
 
-    /** How long the leader waits before it turns to a voter again that fails: at first, and then for ever. */
+    /** The leader's backoff for a failing voter: ten quick retries, then a constant pause indefinitely. */
     private static final String APPEND_RETRIES = "1ms,10, 250ms,2000000000";
 
     private static final Duration NEVER = Duration.ofDays(10_000);
 
-    /** Of the gRPC inside Ratis, which logs past slf4j; held here, since a logger that nobody holds forgets its level. */
+    /**
+     * The logger of Ratis's shaded gRPC, which bypasses slf4j. Referenced here because a garbage-collected logger loses
+     * its level.
+     */
     private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
     private RaftSetup() {}
@@ -59,7 +64,7 @@ final class RaftSetup {
         GRPC_LOGGER.setLevel(Level.WARNING);
         Files.createDirectories(config.directory());
         List<RaftPeer> peers = config.voters().stream().map(Voter::toPeer).toList();
-        // A node alone loads nothing of gRPC.
+        // A standalone node loads no gRPC classes.
         List<RaftInterceptor> interceptors = config.networked()
                 ? List.of(new FirstVotes(config.electionTimeoutMax().toMillis()), new PromptCandidate())
                 : List.of();
@@ -76,8 +81,8 @@ final class RaftSetup {
     }
 
     /**
-     * Whether there is a Raft log in the directory, be it an empty one. A first start that was cut short leaves directories
-     * without files, or a file that was not finished.
+     * Returns whether the directory contains a Raft log, even an empty one. An interrupted first start leaves only
+     * empty directories or an unfinished file.
      */
     static boolean formatted(Path directory) {
         Path group = directory.resolve(GROUP.getUuid().toString());
@@ -89,15 +94,15 @@ final class RaftSetup {
                     .map(file -> file.getFileName().toString())
                     .anyMatch(name -> !name.equals("in_use.lock") && !name.endsWith(".tmp"));
         } catch (IOException | UncheckedIOException e) {
-            return true; // it is being written to; or it cannot be read, which whoever opens it will say
+            return true; // it is being written, or it is unreadable, which opening it will report
         }
     }
 
     /**
-     * Starts a member again that has closed; it reads its log anew. One that does not find itself among the voters there waits for a
-     * leader to tell it more. Blocks.
+     * Restarts a closed member, which reads its log again. If the log does not list the member as a voter, it waits for
+     * a leader. Blocks.
      *
-     * @throws IOException when it cannot be started; there is none then
+     * @throws IOException if the restart fails, which leaves the server without a member
      */
     static void startAgain(RaftServer server) throws IOException {
         CacheEviction.end(server);
@@ -108,12 +113,12 @@ final class RaftSetup {
         for (GroupManagementRequest step : steps) {
             RaftClientReply reply = server.groupManagement(step);
             if (!reply.isSuccess()) {
-                throw new IOException("the member cannot be started again", reply.getException());
+                throw new IOException("cannot restart the Raft member", reply.getException());
             }
         }
     }
 
-    /** With mutual TLS whoever the authority signed for may speak to the port; nobody else. */
+    /** With mutual TLS, only peers with a certificate from the CA can use the port. */
     private static Parameters parameters(QuorumConfig config, List<RaftInterceptor> interceptors) throws IOException {
         Parameters parameters = new Parameters();
         if (!interceptors.isEmpty()) {
@@ -146,13 +151,13 @@ final class RaftSetup {
         GrpcConfigKeys.Server.setHost(p, config.bindHost());
         GrpcConfigKeys.Server.setPort(p, config.self().port());
         GrpcConfigKeys.setMessageSizeMax(p, MESSAGE_LIMIT);
-        // A process that stood still, however long, goes on as a follower.
+        // A process that stalled, for however long, continues as a follower.
         RaftServerConfigKeys.setCloseThreshold(p, duration(NEVER));
         elections(p, config);
         log(p);
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        // The state machine decides when a snapshot is worth it, and is asked at every chance.
+        // Ratis asks at every opportunity, and the state machine decides when to take a snapshot.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(p, 1);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
@@ -166,17 +171,17 @@ final class RaftSetup {
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, duration(config.electionTimeoutMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, duration(Duration.ofMillis(alone ? 20 : 200)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, duration(Duration.ofMillis(alone ? 40 : 500)));
-        // Who lost its majority, or stood still, for as long as others wait before they elect somebody else: it may
-        // stand again then.
+        // A leader that lost its majority or stalled may run again after the same time that the others wait before an
+        // election.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 p, duration(alone ? NEVER : config.electionTimeoutMin()));
         RaftServerConfigKeys.setStagingTimeout(p, duration(Duration.ofSeconds(20)));
-        // From one voter to two: the new one is a majority that the old one was not.
+        // Allows growing from one voter to two, where the old voter alone is no longer a majority.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(p, true);
     }
 
     private static void log(RaftProperties p) {
-        // Composed, a follower appends on the JVM's common pool, and waits for whatever else keeps that busy.
+        // With this option, a follower would append on the JVM's common pool and wait behind unrelated work.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, ENTRY_LIMIT);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SNAPSHOT_CHUNK);

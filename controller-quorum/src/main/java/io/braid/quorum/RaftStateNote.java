@@ -13,23 +13,23 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * {@code raft-state}, beside the Raft directory: the term, and the entry with the voters, as this member knew them last. Ratis
- * keeps them in {@code raft-meta} and {@code raft-meta.conf}, and puts empty files in the place of those when it cannot write,
- * as on a full disk.
+ * The file {@code raft-state} next to the Raft directory: a backup of this member's last known term and voter entry.
+ * Ratis keeps them in {@code raft-meta} and {@code raft-meta.conf}, but replaces those with empty files if a write
+ * fails, for example on a full disk.
  */
 record RaftStateNote(long term, LogEntryProto voters) {
     static final String FILE = "raft-state";
     private static final String VERSION = "1";
 
-    /** The term may have gone on since this was written, and this member may have voted; in none that is so far ahead. */
+    /** The term may have advanced since the backup, and this member may have voted, but not this many terms ahead. */
     private static final int TERMS_AHEAD = 1_000;
 
-    /** What is to be in {@code raft-meta}: a term in which this member has not voted. */
+    /** Returns the contents for {@code raft-meta}, with a term in which this member has not voted. */
     byte[] voteFile() {
         return ("term=" + (term + TERMS_AHEAD) + "\nvotedFor=\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Written whole or not at all; forced. */
+    /** Writes the file atomically and fsyncs it. */
     void write(Path directory) throws IOException {
         CheckedProperties.write(
                 directory.resolve(FILE),
@@ -42,7 +42,7 @@ record RaftStateNote(long term, LogEntryProto voters) {
                         Base64.getUrlEncoder().withoutPadding().encodeToString(voters.toByteArray())));
     }
 
-    /** Empty when there is none that can be used. */
+    /** Returns empty if the file is missing or unusable. */
     static Optional<RaftStateNote> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         Optional<Properties> read = Files.exists(file) ? CheckedProperties.read(file) : Optional.empty();

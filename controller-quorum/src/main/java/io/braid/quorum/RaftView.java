@@ -15,7 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** What a controller's member of the Raft group knows of the group. Thread-safe. */
+/** A read-only view of the Raft group, as the local member knows it. Thread-safe. */
 final class RaftView {
     private final RaftServer server;
     private final Voter self;
@@ -25,7 +25,7 @@ final class RaftView {
         this.self = self;
     }
 
-    /** The voters of the newest configuration, by node id; none while it cannot be told. */
+    /** Returns the voters of the latest configuration in node id order, or an empty list if they are unavailable. */
     List<Voter> voters() {
         try {
             List<Voter> voters = new ArrayList<>();
@@ -39,7 +39,7 @@ final class RaftView {
         }
     }
 
-    /** Whether the log never had an entry: nothing was ever agreed on by this member. */
+    /** Returns whether the log has never had an entry. */
     boolean blank() {
         try {
             RaftServer.Division division = division();
@@ -50,7 +50,7 @@ final class RaftView {
         }
     }
 
-    /** The newest entry that is known to be agreed on; empty if the log does not have it any more, or is closed. */
+    /** Returns the last committed entry, or empty if the log has purged it or is closed. */
     Optional<TermIndex> agreed() {
         try {
             RaftLog log = division().getRaftLog();
@@ -60,7 +60,7 @@ final class RaftView {
         }
     }
 
-    /** Node id, or -1. */
+    /** Returns the leader's node id, or -1. */
     int leaderId() {
         try {
             return leaderId(division().getInfo());
@@ -100,7 +100,7 @@ final class RaftView {
         static final Progress UNKNOWN = new Progress(-1, -1);
     }
 
-    /** The leader knows what each follower has; a follower knows its own log, and what others committed. */
+    /** The leader knows each follower's log end. A follower knows only its own, and the others' commit indexes. */
     private Map<String, Progress> progress(RaftServer.Division division) {
         Map<String, Progress> progress = new HashMap<>();
         for (CommitInfoProto commit : division.getCommitInfos()) {
@@ -111,7 +111,7 @@ final class RaftView {
             List<ServerRpcProto> followers =
                     info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
             long[] matched = info.getFollowerMatchIndices();
-            // Both go over the same list; they differ in length only while it is being changed.
+            // Both derive from the same list, and differ in length only while it changes.
             for (int i = 0; i < followers.size() && followers.size() == matched.length; i++) {
                 ServerRpcProto follower = followers.get(i);
                 progress.put(

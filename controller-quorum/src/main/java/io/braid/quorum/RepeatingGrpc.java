@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' gRPC, which sends an entry again whose answer was lost. When a connection ends, Ratis forgets the requests that were on their
- * way and goes on with the next entry; heartbeats do not say what a follower has. So the last entry counts as missing until another
- * one comes, and the first of a new leader, before which it accepts nothing, for ever. Public because Ratis makes it by its name.
+ * Ratis's gRPC transport, extended to resend an entry whose response was lost. When a connection closes, Ratis forgets
+ * the requests in flight and continues with the next entry, and heartbeats do not report what a follower has. The last
+ * entry therefore counts as missing until another one arrives. For a new leader's first entry that is permanent,
+ * because the leader accepts nothing until it commits. Public because Ratis instantiates it by name.
  */
 public final class RepeatingGrpc implements RpcType {
     @Override
@@ -35,7 +36,10 @@ public final class RepeatingGrpc implements RpcType {
     }
 
     private static final class Appender extends GrpcLogAppender {
-        /** Longer than a follower takes to write an entry; one that takes longer gets it twice, and skips it. */
+        /**
+         * Longer than a follower needs to write an entry. A slower follower receives the entry twice and skips the
+         * duplicate.
+         */
         private static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(3);
 
         private static final Logger LOG = LoggerFactory.getLogger(RepeatingGrpc.class);
@@ -47,7 +51,7 @@ public final class RepeatingGrpc implements RpcType {
             super(server, leader, follower);
         }
 
-        /** Called by the appender's own thread, at least as often as heartbeats are sent. */
+        /** Called on the appender's thread, at least once per heartbeat. */
         @Override
         public boolean shouldSendAppendEntries() {
             repeat(System.nanoTime());
@@ -63,7 +67,7 @@ public final class RepeatingGrpc implements RpcType {
                 answeredNs = nowNs;
             } else if (nowNs - answeredNs >= UNANSWERED_NS) {
                 answeredNs = nowNs;
-                // The entry before it goes along: without that one it would take a snapshot.
+                // The request needs the preceding entry; if that was purged, resending would require a snapshot.
                 if (last == 0 || last > getRaftLog().getStartIndex()) {
                     LOG.info("event=entry_sent_again voter={} index={}", follower.getId(), last);
                     follower.decreaseNextIndex(last);

@@ -9,7 +9,9 @@ import io.braid.quorum.message.VendorResponse.Leader;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Carries a broker's commands to the leading controller until they are answered. Owned by the session's thread. */
+/**
+ * Sends a broker's commands to the active controller, retrying until they get a response. Owned by the session thread.
+ */
 final class SessionCommands {
     private final SessionConfig config;
     private final SessionThread thread;
@@ -25,7 +27,7 @@ final class SessionCommands {
         this.sender = new CommandSender(config.registration().incarnation());
     }
 
-    /** A command that has the configured time from now on. May be called from any thread. */
+    /** Creates a pending command whose timeout starts now. Callable from any thread. */
     CommandSender.Pending pending(Command command) {
         return new CommandSender.Pending(
                 command, System.nanoTime() + config.commandTimeout().toNanos());
@@ -36,10 +38,10 @@ final class SessionCommands {
         sendAll();
     }
 
-    /** Numbers a registration, which is sent in another way; what waited before it is sent. */
+    /** Assigns a sequence to a registration, which is sent separately, and sends any commands queued before it. */
     void number(CommandSender.Pending registration) {
         sender.add(registration);
-        // The first command of a session: nothing is before it that could keep it from being numbered.
+        // As the first command of a session, it cannot be held up by earlier ones.
         for (CommandSender.Pending next; (next = sender.next()) != null; ) {
             if (next != registration) {
                 send(next);
@@ -47,12 +49,12 @@ final class SessionCommands {
         }
     }
 
-    /** A registration was answered, or given up. */
+    /** Marks a registration as completed or abandoned. */
     void finished(CommandSender.Pending registration) {
         sender.finished(registration);
     }
 
-    /** Sends what may be sent. */
+    /** Sends queued commands up to the in-flight limit. */
     void sendAll() {
         for (CommandSender.Pending next; (next = sender.next()) != null; ) {
             if (next.bytes.length > Limits.MAX_COMMAND_BYTES) {
@@ -60,8 +62,7 @@ final class SessionCommands {
                         next,
                         CommandResult.failed(
                                 Errors.INVALID_REQUEST,
-                                "the command takes " + next.bytes.length + " bytes, more than "
-                                        + Limits.MAX_COMMAND_BYTES));
+                                "the command has " + next.bytes.length + " bytes, which exceeds the limit of " + Limits.MAX_COMMAND_BYTES));
             } else {
                 send(next);
             }
@@ -74,7 +75,7 @@ final class SessionCommands {
 
     private void send(CommandSender.Pending pending) {
         if (System.nanoTime() - pending.deadlineNs >= 0) {
-            finish(pending, CommandResult.failed(Errors.REQUEST_TIMED_OUT, "no controller answered in time"));
+            finish(pending, CommandResult.failed(Errors.REQUEST_TIMED_OUT, "no controller responded in time"));
             return;
         }
         ControllerChannel to = controllers.leader();
@@ -89,7 +90,7 @@ final class SessionCommands {
         });
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // it ends in the command's own future
+    @SuppressWarnings("FutureReturnValueIgnored") // the chain completes the command's future
     private CompletableFuture<Void> whenShown(CommandSender.Pending pending, CommandResult result) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         shown.thenRun(() -> finish(pending, result));

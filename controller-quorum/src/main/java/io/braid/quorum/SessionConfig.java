@@ -5,14 +5,15 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What a broker's session needs.
+ * The settings of a broker's session.
  *
- * @param registration what the broker registers with
- * @param clusterId the cluster that the broker's data belongs to; "" if it has none yet. Controllers of another refuse it
- * @param heartbeatInterval between heartbeats
- * @param requestTimeout for one request to a controller
- * @param retryBackoff before a request is sent again
- * @param commandTimeout after which a command that no controller answered fails with REQUEST_TIMED_OUT
+ * @param registration the broker's registration command
+ * @param clusterId the cluster that the broker's data belongs to, or "" if none yet; controllers of another cluster
+ *     reject the broker
+ * @param heartbeatInterval the time between heartbeats
+ * @param requestTimeout the timeout of one request to a controller
+ * @param retryBackoff the pause before a request is resent
+ * @param commandTimeout the time after which a command without a response fails with REQUEST_TIMED_OUT
  */
 public record SessionConfig(
         Command.RegisterBroker registration,
@@ -26,7 +27,7 @@ public record SessionConfig(
         Objects.requireNonNull(clusterId);
     }
 
-    /** Of a broker that belongs to no cluster yet. */
+    /** Creates settings for a broker that does not belong to a cluster yet. */
     public SessionConfig(
             Command.RegisterBroker registration,
             Duration heartbeatInterval,
@@ -45,7 +46,7 @@ public record SessionConfig(
                 Duration.ofSeconds(30));
     }
 
-    /** The same for a broker whose data belongs to a cluster. */
+    /** Returns a copy for a broker whose data belongs to the given cluster. */
     public SessionConfig inCluster(String id) {
         return new SessionConfig(registration, id, heartbeatInterval, requestTimeout, retryBackoff, commandTimeout);
     }

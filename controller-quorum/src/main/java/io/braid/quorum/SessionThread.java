@@ -10,8 +10,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one thread of a broker's session, and requests whose answers come back on it. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in the consumer
+/** The single thread of a broker's session, on which responses to its requests are handled. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // each chain ends in the callback
 final class SessionThread {
     private static final Logger LOG = LoggerFactory.getLogger(SessionThread.class);
 
@@ -31,7 +31,7 @@ final class SessionThread {
         executor.setRemoveOnCancelPolicy(true);
     }
 
-    /** Runs the task on the thread; false if the session has ended. */
+    /** Runs the task on the session thread. Returns false if the session has ended. */
     boolean execute(Runnable task) {
         try {
             executor.execute(() -> guarded(task));
@@ -61,7 +61,7 @@ final class SessionThread {
         }
     }
 
-    /** Sends a request; the answer, or what went wrong, comes back on the thread. */
+    /** Sends a request, and passes the response or failure to the callback on the session thread. */
     <T extends ApiMessage> void ask(
             ControllerChannel controller, ApiMessage request, Class<T> answer, BiConsumer<T, Throwable> then) {
         controller
@@ -70,7 +70,7 @@ final class SessionThread {
                     if (failure == null && answer.isInstance(response)) {
                         then.accept(answer.cast(response), null);
                     } else {
-                        then.accept(null, failure != null ? failure : new IOException("an answer of another kind"));
+                        then.accept(null, failure != null ? failure : new IOException("unexpected response type"));
                     }
                 }));
     }
@@ -81,11 +81,11 @@ final class SessionThread {
                 task.run();
             }
         } catch (RuntimeException e) {
-            LOG.error("broker session failed at a task", e);
+            LOG.error("broker session task failed", e);
         }
     }
 
-    /** Runs one more task, and none after it. Does not block. */
+    /** Runs one final task and discards all later ones. Does not block. */
     void close(Runnable last) {
         try {
             executor.execute(() -> {
@@ -93,7 +93,7 @@ final class SessionThread {
                 last.run();
             });
         } catch (RejectedExecutionException e) {
-            LOG.trace("closed before", e);
+            LOG.trace("already closed", e);
         }
         executor.shutdown();
     }

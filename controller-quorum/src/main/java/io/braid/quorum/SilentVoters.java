@@ -14,15 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has connections to voters made anew that are silent. A host that loses power closes none; when it is back, TCP may take
- * minutes to find out that they are dead, and the gRPC of Ratis neither asks nor gives them up when requests time out. Owned by
- * one thread.
+ * Reconnects to unresponsive voters. A host that loses power does not close its connections. Once it is back, TCP can
+ * take minutes to detect that they are dead, and Ratis's gRPC neither sends keepalives nor drops a connection when
+ * requests time out. Owned by one thread.
  */
 final class SilentVoters {
-    /** Silence of this length counts: longer than a request may take, and than the time between the chunks of a snapshot. */
+    /**
+     * The minimum silence before reconnecting: longer than the request timeout and than the time between snapshot
+     * chunks.
+     */
     private static final long SILENCE_MS = 5_000;
 
-    /** More than the longest election timeout, where that is set to be long: heartbeats are as far apart then. */
+    /** The margin added to the maximum election timeout, since a long election timeout also spaces out heartbeats. */
     private static final long BEYOND_ELECTION_MS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(SilentVoters.class);
@@ -35,7 +38,7 @@ final class SilentVoters {
         this.server = server;
     }
 
-    /** To be called often. */
+    /** Checks the voters. Call it frequently. */
     void look(RaftServer.Division division, long nowNs) {
         boolean leads = division.getInfo().isLeader();
         long silenceMs = Math.max(SILENCE_MS, division.properties().maxRpcTimeoutMs() + BEYOND_ELECTION_MS);
@@ -60,15 +63,18 @@ final class SilentVoters {
     }
 
     /**
-     * Time until a connection is made anew once more. While nobody leads it grows to four times the silence: each time the votes
-     * on their way are lost, which on a slow machine may be why nobody leads.
+     * Returns the pause before the next reconnect. Without a leader, it grows to four times the silence threshold,
+     * because each reconnect drops the votes in flight, which on a slow machine may be what prevents an election.
      */
     private long pauseNs(boolean leads, long lastNs, long silenceMs) {
         long silenceNs = TimeUnit.MILLISECONDS.toNanos(silenceMs);
         return leads ? silenceNs : Math.max(silenceNs, Math.min(4 * silenceNs, lastNs - ledNs));
     }
 
-    /** A leader knows whom it hears. Others know only whether there is a leader: if not, it may be that nobody hears them. */
+    /**
+     * Returns the unresponsive voters. A leader knows which ones respond. Other members know only whether there is a
+     * leader, and suspect all peers if there is none.
+     */
     private List<RaftPeerId> silent(RaftServer.Division division, long silenceMs, long nowNs) {
         DivisionInfo info = division.getInfo();
         if (info.getLeaderId() != null) {
@@ -89,9 +95,9 @@ final class SilentVoters {
                         .toList();
     }
 
-    /** The next request to that voter goes over a new connection, at once. */
+    /** Drops the connection to a voter, so that the next request opens a new one immediately. */
     static void renew(RaftServer server, RaftPeerId peer) {
-        Thread.currentThread().interrupt(); // or Ratis would wait for the old connection's calls, which do not end
+        Thread.currentThread().interrupt(); // otherwise Ratis waits for the old connection's calls, which never finish
         try {
             server.getServerRpc().handleException(peer, new IOException("silent"), true);
         } finally {

@@ -16,8 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Snapshot files: the magic {@code BRMS}, then the chunks of {@link SnapshotCodec}, each with its length and its CRC-32C,
- * 4 bytes each. Blocking; for background threads.
+ * Reads and writes snapshot files: the magic {@code BRMS}, then the chunks of {@link SnapshotCodec}, each preceded by
+ * its length and CRC-32C, 4 bytes each. Methods block, so call them on background threads.
  */
 public final class SnapshotFiles {
     private static final int MAGIC = 0x42524D53;
@@ -25,7 +25,7 @@ public final class SnapshotFiles {
 
     private SnapshotFiles() {}
 
-    /** Writes and forces the file; returns its size in bytes. */
+    /** Writes and fsyncs the file, and returns its size in bytes. */
     public static long write(MetadataState state, Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -41,13 +41,13 @@ public final class SnapshotFiles {
     /**
      * Reads a file that {@link #write} wrote.
      *
-     * @throws IOException if the file is damaged, ends early, or was written by a newer release
+     * @throws IOException if the file is corrupt, truncated, or from a newer release
      */
     public static MetadataState read(Path file) throws IOException {
         SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 20))) {
             if (in.readInt() != MAGIC) {
-                throw new IOException("no metadata snapshot: " + file);
+                throw new IOException("not a metadata snapshot: " + file);
             }
             byte[] header = new byte[8];
             for (int had; (had = in.readNBytes(header, 0, 8)) > 0; ) {
@@ -66,14 +66,14 @@ public final class SnapshotFiles {
         int length = header.getInt();
         int crc = header.getInt();
         if (length < 0 || length > MAX_CHUNK_BYTES) {
-            throw new IOException("metadata snapshot " + file + " is damaged: a chunk of " + length + " bytes");
+            throw new IOException("metadata snapshot " + file + " is corrupt: invalid chunk length " + length);
         }
         byte[] chunk = in.readNBytes(length);
         if (chunk.length < length) {
-            throw new EOFException("it ends within a chunk");
+            throw new EOFException("the file ends within a chunk");
         }
         if (crc(chunk) != crc) {
-            throw new IOException("metadata snapshot " + file + " is damaged: a chunk's CRC is wrong");
+            throw new IOException("metadata snapshot " + file + " is corrupt: CRC mismatch in a chunk");
         }
         return chunk;
     }

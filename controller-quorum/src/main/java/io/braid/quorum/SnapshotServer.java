@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Snapshots for brokers that are too far behind. One image at a time is encoded, off the controller thread, and kept
- * while brokers fetch it. Owned by the controller thread.
+ * Serves snapshots to brokers that are too far behind. Encodes one image at a time off the controller thread, and keeps
+ * it while brokers fetch it. Owned by the controller thread.
  */
 final class SnapshotServer {
     private static final long KEEP_NS = 30_000_000_000L;
@@ -29,7 +29,7 @@ final class SnapshotServer {
         this.background = background;
     }
 
-    /** The chunks that are asked for; the future completes on a background thread. */
+    /** Returns the requested chunks. The future completes on a background thread. */
     CompletableFuture<FetchMetadataResponse> answer(
             FetchMetadataRequest request, ClusterImage image, Leader leader, long nowNs) {
         if (currentVersion < 0 || request.snapshotVersion() != currentVersion) {
@@ -43,7 +43,7 @@ final class SnapshotServer {
         return current.thenApply(encoded -> part(encoded, first, request.maxBytes(), leader));
     }
 
-    /** Lets go of what nobody fetched for a while. */
+    /** Releases a snapshot that no broker has fetched recently. */
     void expire(long nowNs) {
         if (currentVersion >= 0 && nowNs - usedNs > KEEP_NS) {
             currentVersion = -1;
@@ -74,7 +74,7 @@ final class SnapshotServer {
                 encoded.version(), from, chunks.subList(from, to), to == chunks.size(), leader);
     }
 
-    /** Which version is being served, for tests. */
+    /** Returns the version being served, for tests. */
     Optional<Long> serving() {
         return currentVersion < 0 ? Optional.empty() : Optional.of(currentVersion);
     }

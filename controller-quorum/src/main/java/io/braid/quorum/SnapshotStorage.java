@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes snapshots of immutable states on a thread of its own, where Ratis looks for them. {@link #request} and
- * {@link #takeCompleted} belong to the apply thread.
+ * Writes snapshots of immutable states to Ratis's snapshot directory, on a dedicated thread. Only the apply thread may
+ * call {@link #request} and {@link #takeCompleted}.
  */
 final class SnapshotStorage extends SimpleStateMachineStorage {
-    /** Below this, bytes of applied commands are no reason for a snapshot. */
+    /** The minimum size of applied commands that can trigger a snapshot. */
     private static final long MIN_BYTES = 4 << 20;
 
     private static final int WORTH_AT_STOP_ENTRIES = 200;
@@ -64,29 +64,29 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         });
     }
 
-    /** Ratis asks for it on the apply thread, at every chance; it is done on the writer's instead. */
+    /** Does nothing. Ratis calls this on the apply thread at every opportunity; the writer thread cleans up instead. */
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
 
-    /** An entry was applied. */
+    /** Counts an applied entry. */
     void onApplied(int bytes) {
         entriesSince++;
         bytesSince += bytes;
     }
 
-    /** Whether what was applied since the newest snapshot is worth another: replaying it would cost more. */
+    /** Returns whether replaying the entries since the latest snapshot would cost more than writing a new one. */
     boolean due() {
         boolean many = entriesSince >= entriesBetween || bytesSince >= Math.max(MIN_BYTES, newestBytes / 2);
         boolean last = closing && (entriesSince >= WORTH_AT_STOP_ENTRIES || bytesSince >= WORTH_AT_STOP_BYTES);
         return !writing && (many || last);
     }
 
-    /** The node is about to stop: a little is worth a snapshot now, since the next start is quicker for it. */
+    /** Lowers the snapshot threshold before a shutdown, to speed up the next start. */
     void onClosing() {
         closing = true;
     }
 
-    /** Begins to write the state; returns at once. */
+    /** Starts writing the state and returns immediately. */
     void request(MetadataState state, TermIndex at) {
         writing = true;
         idle = false;
@@ -96,8 +96,8 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     }
 
     /**
-     * The index of a snapshot that was completed since this was asked last, or -1. One that is older than what was installed
-     * meanwhile does not count: for Ratis the newest snapshot never gets older.
+     * Returns the index of a snapshot completed since the last call, or -1. Ignores a snapshot that is older than one
+     * installed meanwhile, because Ratis requires the latest snapshot never to move backward.
      */
     long takeCompleted() {
         if (writing && idle) {
@@ -107,7 +107,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         return -1;
     }
 
-    /** Whether the writer is busy, for tests. */
+    /** Returns whether the writer is busy, for tests. */
     boolean isWriting() {
         return !idle;
     }
@@ -122,7 +122,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         return state;
     }
 
-    /** Waits for a snapshot that is being written, for a while. */
+    /** Waits a limited time for a snapshot in progress. */
     void close() {
         if (writer == null) {
             return;
@@ -160,8 +160,8 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
                     bytes,
                     (System.nanoTime() - began) / 1_000_000);
         } catch (IOException | RuntimeException e) {
-            LOG.error("no metadata snapshot index={}: {}; the next is tried later", at.getIndex(), e.toString());
-            FileUtils.deletePathQuietly(unfinished); // on a full disk its space is needed
+            LOG.error("cannot write metadata snapshot index={}: {}; will retry later", at.getIndex(), e.toString());
+            FileUtils.deletePathQuietly(unfinished); // frees its space, in case the disk is full
         } finally {
             idle = true;
         }

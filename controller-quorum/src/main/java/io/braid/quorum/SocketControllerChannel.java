@@ -15,11 +15,11 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A way to a controller over sockets; connects when it must, and again when a connection ended or fell silent. Answers on a connection
- * come in the order of the requests, so long polls and commands have connections of their own, and heartbeats never wait
- * behind them. Thread-safe.
+ * A socket channel to a controller. Connects on demand, and reconnects when a connection closes or stops responding.
+ * Responses on a connection arrive in request order, so long polls and commands use separate connections and never
+ * delay heartbeats. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is chained here ends in a future of its own, or nowhere
+@SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class SocketControllerChannel implements ControllerChannel {
     private final int nodeId;
     private final String host;
@@ -31,7 +31,7 @@ public final class SocketControllerChannel implements ControllerChannel {
     private final Lane commands = new Lane();
     private volatile boolean closed;
 
-    /** A controller that is known by its address only. */
+    /** Creates a channel to a controller whose node id is unknown. */
     public SocketControllerChannel(String host, int port, EventLoopGroup group) {
         this(host, port, group, ConnectOptions.DEFAULT);
     }
@@ -102,12 +102,12 @@ public final class SocketControllerChannel implements ControllerChannel {
     }
 
     /**
-     * One connection, made when it is first needed, and anew when no answer came in time: the other host may have lost power,
-     * which TCP tells minutes later, if at all. The silent one stays until the new one has brought an answer, because to a
-     * controller that is only slow the end of a connection would say that this broker has died. Thread-safe.
+     * One connection, opened on first use and replaced after a request timeout, because the other host may have lost
+     * power, which TCP reports minutes later, if at all. The old connection stays open until the new one delivers a
+     * response, because a controller that is merely slow would treat the close as this broker's death. Thread-safe.
      */
     private final class Lane {
-        private CompletableFuture<ProtocolClient> current = CompletableFuture.failedFuture(new IOException("none yet"));
+        private CompletableFuture<ProtocolClient> current = CompletableFuture.failedFuture(new IOException("not connected yet"));
         private volatile Optional<ProtocolClient> silent = Optional.empty();
 
         synchronized CompletableFuture<ProtocolClient> client() {
@@ -125,7 +125,7 @@ public final class SocketControllerChannel implements ControllerChannel {
             if (isCurrent(client::equals)) {
                 silent.ifPresent(ProtocolClient::close);
                 silent = Optional.of(client);
-                current = CompletableFuture.failedFuture(new IOException("the controller was silent"));
+                current = CompletableFuture.failedFuture(new IOException("the controller did not respond"));
             }
         }
 

@@ -3,8 +3,8 @@ package io.braid.quorum;
 import java.time.Duration;
 
 /**
- * Notices that the controller a broker fetches metadata from stands still while another one has newer: it may be cut off
- * from the quorum, or be no member any more. Pure; owned by the session's thread.
+ * Detects that the controller from which a broker fetches metadata has stopped advancing while another has a newer
+ * version. It may be partitioned from the quorum, or no longer a member. Pure; owned by the session thread.
  */
 final class StaleFeed {
     private final long patienceNs;
@@ -16,10 +16,10 @@ final class StaleFeed {
     }
 
     /**
-     * Whether news was missed for too long.
+     * Returns whether an update has been missing for too long.
      *
-     * @param elsewhere version that another controller has
-     * @param here version that was fetched
+     * @param elsewhere the version that another controller has
+     * @param here the version that was fetched
      */
     boolean isStale(long elsewhere, long here, long nowNs) {
         if (here >= missing) {

@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a controller answers before it has a part in the quorum. It does not lead, so whoever wants something turns to the next one, and
- * keeps the connection for later. Thread-safe.
+ * Responds for a controller that has not joined the quorum yet. It reports that it is not the leader, so clients try
+ * the next controller but keep the connection. Thread-safe.
  */
 final class StartingController {
     private static final String STARTING = "this controller is starting";
@@ -30,13 +30,17 @@ final class StartingController {
     private final int nodeId;
     private final BooleanSupplier blank;
 
-    /** @param blank whether this controller never had a part in a quorum */
+    /**
+     * Creates the responder.
+     *
+     * @param blank whether this controller has never been part of a quorum
+     */
     StartingController(int nodeId, BooleanSupplier blank) {
         this.nodeId = nodeId;
         this.blank = blank;
     }
 
-    /** Empty for what no controller answers. */
+    /** Returns the response, or empty if the request is not a controller request. */
     Optional<ApiMessage> answer(ApiMessage request) {
         if (request instanceof QuorumStatusRequest) {
             return Optional.of(new QuorumStatusResponse(

@@ -3,7 +3,7 @@ package io.braid.quorum;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Proposal;
 
-/** A proposal on its way through this controller's own Raft log. The apply thread leaves the result. */
+/** A proposal in flight through this controller's Raft log. The apply thread stores the result. */
 final class Submission {
     private final Proposal proposal;
     private volatile CommandResult result;
@@ -16,7 +16,7 @@ final class Submission {
         return proposal;
     }
 
-    /** Null until it was applied here. */
+    /** Returns the result, or null until the proposal is applied locally. */
     CommandResult result() {
         return result;
     }

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Certificates for mutual TLS, PEM files all: each side shows its certificate and trusts what the authority signed.
+ * The PEM files for mutual TLS. Each side presents its certificate and trusts those that the CA signed.
  *
- * @param key private key, PKCS#8, not encrypted
- * @param certificate chain that belongs to the key
- * @param authority certificates that sign those of the others
+ * @param key the unencrypted PKCS #8 private key
+ * @param certificate the certificate chain of the key
+ * @param authority the CA certificates that sign the peers' certificates
  */
 public record TlsFiles(Path key, Path certificate, Path authority) {
     public TlsFiles {

@@ -7,9 +7,10 @@ import org.apache.ratis.protocol.RaftPeer;
 /**
  * A member of the quorum.
  *
- * @param nodeId of the node it runs on
- * @param generation 0 at first; a node that lost its disk comes back under a higher one, never under the same
- * @param host and {@code port}: its {@code raft.listener} as the other controllers reach it
+ * @param nodeId the id of its node
+ * @param generation initially 0; a node that lost its disk always rejoins with a higher generation
+ * @param host the host of its {@code raft.listener}, as the other controllers reach it
+ * @param port the port of that listener
  */
 public record Voter(int nodeId, int generation, String host, int port) {
     public Voter {
@@ -20,7 +21,7 @@ public record Voter(int nodeId, int generation, String host, int port) {
         return new Voter(controller.nodeId(), controller.generation(), controller.host(), controller.raftPort());
     }
 
-    /** What {@link #toPeer} made. */
+    /** The inverse of {@link #toPeer}. */
     static Voter of(RaftPeer peer) {
         String id = peer.getId().toString();
         String address = peer.getAddress();
@@ -40,7 +41,7 @@ public record Voter(int nodeId, int generation, String host, int port) {
                 .build();
     }
 
-    /** Its id in the Raft group. */
+    /** Returns the member's id in the Raft group. */
     String peerId() {
         return generation == 0 ? Integer.toString(nodeId) : nodeId + "-" + generation;
     }

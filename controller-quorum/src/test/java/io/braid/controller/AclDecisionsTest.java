@@ -30,14 +30,14 @@ class AclDecisionsTest {
     }
 
     @Test
-    void whatChangesNothingSaysSo() {
+    void noOpChangesAreReported() {
         assertThat(alter(true, List.of(acl("*"), acl("*")))).containsExactly(Errors.NONE, Errors.DUPLICATE_RESOURCE);
         assertThat(alter(false, List.of(acl("*"), acl("*")))).containsExactly(Errors.NONE, Errors.RESOURCE_NOT_FOUND);
         assertThat(controller.image().acls().size()).isZero();
     }
 
     @Test
-    void aclsOfAPrincipalOnANameHaveSoManyHosts() {
+    void hostsPerPrincipalAndResourceAreLimited() {
         List<AclBinding> acls = new ArrayList<>();
         for (int i = 0; i <= Limits.MAX_ACL_HOSTS; i++) {
             acls.add(acl("10.0." + i / 256 + "." + i % 256));

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What waits until no broker of an older release is in the cluster. */
+/** Tests the commands that must wait until no broker runs an older release. */
 class AdmissionTest {
     private static final byte TOPIC = 2;
 
@@ -23,7 +23,7 @@ class AdmissionTest {
         "max.message.bytes, many, true",
         "retention.ms, 15728641, true"
     })
-    void settingsThatOlderReleasesCannotReadNeedTheLevel(String key, String value, boolean always) {
+    void configsUnreadableByOlderReleasesRequireNewerLevel(String key, String value, boolean always) {
         NewTopic topic = new NewTopic(new Uuid(1, 2), "t", 1, 1, false, false, Configs.of(Map.of(key, value)));
         Command create = new Command.CreateTopics(List.of(topic), PoolPolicy.DEFAULT, true);
         ConfigChange change = new ConfigChange(TOPIC, "t", false, List.of(ConfigChange.Operation.set(key, value)));
@@ -41,7 +41,7 @@ class AdmissionTest {
         Optional<CommandResult> refusal = Admission.refusal(command, state.image());
         refusal.ifPresent(refused -> {
             assertThat(refused.error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
-            assertThat(refused.message()).contains("needs metadata.version 3");
+            assertThat(refused.message()).contains("requires metadata.version 3");
         });
         return refusal;
     }

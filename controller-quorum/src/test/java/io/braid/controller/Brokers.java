@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** Several brokers on one metadata state machine: what tests of elections begin with. */
+/** A test fixture with several brokers on one metadata state machine. */
 final class Brokers {
     private final LocalController controller = new LocalController();
     private long nextId = 100;
@@ -27,7 +27,7 @@ final class Brokers {
         return controller;
     }
 
-    /** Registers and unfences a broker whose process is new and whose machine is not. */
+    /** Registers and unfences a new broker process on a machine that has not rebooted. */
     void join(int id) {
         unfence(id, register(id, "boot"));
     }
@@ -71,7 +71,7 @@ final class Brokers {
                 .get(0);
     }
 
-    /** The leader proposes an in-sync set of brokers as they are registered now. */
+    /** Proposes an ISR as the leader, with the brokers' current epochs. */
     CommandResult inSync(int shardId, Integer... members) {
         ShardImage shard = shard(shardId);
         return controller.apply(new Command.AlterShard(

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes are those of docs/internals/on-disk-format.md: when one of these changes, old files cannot be read any more. */
+/** Checks the formats in docs/internals/on-disk-format.md. Changing any of these bytes makes old files unreadable. */
 class CodecTest {
     private static final Uuid ID = new Uuid(0x0102030405060708L, 0x1112131415161718L);
     private static final String ID_HEX = "01020304050607081112131415161718";
@@ -107,7 +107,7 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("records")
-    void recordsHaveTheseBytes(MetadataRecord record, String hex) {
+    void recordsMatchGoldenBytes(MetadataRecord record, String hex) {
         ByteWriter out = new ByteWriter();
         RecordCodec.write(out, record);
         assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(hex);
@@ -117,7 +117,7 @@ class CodecTest {
     }
 
     @Test
-    void everyRecordHasAGoldenForm() {
+    void everyRecordHasGoldenBytes() {
         assertThat(records()
                         .map(arguments -> arguments.get()[0].getClass().getName())
                         .distinct()
@@ -186,7 +186,7 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void commandsHaveTheseBytes(Command command, String hex) {
+    void commandsMatchGoldenBytes(Command command, String hex) {
         Proposal proposal = new Proposal(new RequestId(ID, 300, 299), command);
         byte[] bytes = CommandCodec.encode(proposal);
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("00" + ID_HEX + "ac020100" + hex);
@@ -194,7 +194,7 @@ class CodecTest {
     }
 
     @Test
-    void everyCommandHasAGoldenForm() {
+    void everyCommandHasGoldenBytes() {
         assertThat(commands()
                         .map(arguments -> arguments.get()[0].getClass().getName())
                         .toList())
@@ -206,7 +206,7 @@ class CodecTest {
     }
 
     @Test
-    void resultsHaveTheseBytes() {
+    void resultsMatchGoldenBytes() {
         CommandResult result = new CommandResult(
                 Errors.NONE,
                 "m",
@@ -221,7 +221,7 @@ class CodecTest {
     }
 
     @Test
-    void aNewerFormatIsNamed() {
+    void errorNamesUnknownFormat() {
         assertThatThrownBy(() -> RecordCodec.read(new ByteReader(new byte[] {1, 9, 0})))
                 .isInstanceOf(UnknownFormatException.class)
                 .hasMessageContaining("record of type 1 version 9");
@@ -237,7 +237,7 @@ class CodecTest {
     }
 
     @Test
-    void randomBytesAreRefusedAndNothingElse() {
+    void randomBytesCauseOnlyMalformedErrors() {
         Random random = new Random(1);
         List<byte[]> good = commands()
                 .map(arguments -> CommandCodec.encode(new Proposal(

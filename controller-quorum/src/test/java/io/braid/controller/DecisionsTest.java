@@ -60,7 +60,7 @@ class DecisionsTest {
     }
 
     @Test
-    void aRefusedTopicDoesNotStopTheOthers() {
+    void rejectedTopicDoesNotAffectOthers() {
         CommandResult result = one.apply(new CreateTopics(
                 List.of(topic("a", 1, 1), topic("b", 0, 1), topic("c", 1, 1), topic("c", 2, 1)),
                 PoolPolicy.DEFAULT,
@@ -73,7 +73,7 @@ class DecisionsTest {
     }
 
     @Test
-    void poolsAreMadeWhenTheFirstTopicNeedsThem() {
+    void poolsAreCreatedForTheirFirstTopic() {
         assertThat(one.image().pools()).isEmpty();
         create(one, "compacted", 1, -1, Map.of("cleanup.policy", "compact"));
         assertThat(one.image().pools()).extracting(p -> p.id()).containsExactly(1);
@@ -160,7 +160,7 @@ class DecisionsTest {
     }
 
     @Test
-    void producerIdsAreGivenOnceToAKnownIncarnation() {
+    void producerIdsAreAllocatedOnceAndOnlyToCurrentIncarnation() {
         long epoch = one.image().broker(1).orElseThrow().epoch();
         assertThat(one.apply(new Command.AllocateProducerIds(1, epoch)).value()).isZero();
         assertThat(one.apply(new Command.AllocateProducerIds(1, epoch)).value()).isEqualTo(1000);
@@ -169,7 +169,7 @@ class DecisionsTest {
     }
 
     @Test
-    void theOnlyReplicaLeadsAgainInANewEpoch() {
+    void soleReplicaIsReelectedInNewEpoch() {
         create(one, "t", 1, 1);
         ShardImage before = one.image().shard(0).orElseThrow();
         long epoch = one.apply(registration(1, new Uuid(9, 9), "")).value();
@@ -191,7 +191,7 @@ class DecisionsTest {
     }
 
     @Test
-    void aFencedBrokersShardsFailOverToAllTheOthers() {
+    void shardsOfFencedBrokerFailOverToAllOthers() {
         LocalController four = cluster(4);
         create(four, "t", 60, 3);
         assertThat(four.image().shards()).hasSize(60).allMatch(s -> s.replicas().size() == 3);
@@ -213,7 +213,7 @@ class DecisionsTest {
     }
 
     @Test
-    void theLastMemberIsElectedOnlyIfItKeptItsLog() {
+    void lastIsrMemberIsElectedOnlyIfItKeptItsLog() {
         for (boolean sameBoot : new boolean[] {true, false}) {
             LocalController two = cluster(2);
             create(two, "t", 1, 2);
@@ -229,7 +229,7 @@ class DecisionsTest {
     }
 
     @Test
-    void theInSyncSetIsAlteredAgainstVersionAndIncarnation() {
+    void isrChangeChecksVersionAndIncarnation() {
         LocalController two = cluster(2);
         create(two, "t", 1, 2);
         ShardImage shard = two.image().shard(0).orElseThrow();
@@ -255,7 +255,7 @@ class DecisionsTest {
     }
 
     @Test
-    void changesOfManyInSyncSetsAreDecidedOneByOne() {
+    void batchedIsrChangesAreDecidedIndependently() {
         LocalController two = cluster(2);
         create(two, "t", 60, 2);
         long epoch = epoch(two, 1);
@@ -290,7 +290,7 @@ class DecisionsTest {
     }
 
     @Test
-    void aMemberThatCannotBeReliedOnLeavesTheInSyncSetAndItsLeadership() {
+    void unreliableMemberLeavesIsrAndLeadership() {
         LocalController three = cluster(3);
         create(three, "t", 1, 3);
         ShardImage before = shardInSync(three, 1, 2, 3);
@@ -312,7 +312,7 @@ class DecisionsTest {
     }
 
     @Test
-    void theLastMemberThatLeavesIsElectedAgainOnlyUncleanly() {
+    void withdrawnLastMemberIsReelectedOnlyUncleanly() {
         LocalController two = cluster(2);
         create(two, "t", 1, 2);
         int leader = shardInSync(two, 1, 2).leader();
@@ -326,25 +326,25 @@ class DecisionsTest {
     }
 
     @Test
-    void whoLeavesTheInSyncSetTakesNobodyAlongAndLetsNobodyIn() {
+    void withdrawalCannotAddOrRemoveOtherMembers() {
         LocalController three = cluster(3);
         create(three, "t", 1, 3);
         ShardImage shard = shardInSync(three, 1, 2, 3);
         int leader = shard.leader();
         int follower = shard.replicas().get(1);
-        // A follower that also drops another, and a leader that hands over to a part of the set.
+        // A follower that also drops another member, and a leader that keeps only part of the ISR.
         assertThat(three.apply(leaving(three, follower, leader)).error()).isEqualTo(Errors.FENCED_LEADER_EPOCH);
         assertThat(three.apply(leaving(three, leader, follower)).error()).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(three.apply(leaving(three, follower, leader, shard.replicas().get(2)))
                         .ok())
                 .isTrue();
-        // Who is outside cannot leave, nor come in by itself.
+        // A replica outside the ISR can neither withdraw nor add itself.
         assertThat(three.apply(leaving(three, follower, leader, shard.replicas().get(2)))
                         .error())
                 .isEqualTo(Errors.FENCED_LEADER_EPOCH);
     }
 
-    /** The only shard once all of these brokers are in sync. */
+    /** Returns the only shard after putting these brokers in its ISR. */
     private static ShardImage shardInSync(LocalController controller, int... brokers) {
         ShardImage shard = controller.image().shard(0).orElseThrow();
         assertThat(shard.isr())
@@ -353,7 +353,7 @@ class DecisionsTest {
         return shard;
     }
 
-    /** A broker asks for the set of these others. */
+    /** Builds a broker's request for an ISR of the given other brokers. */
     private static AlterShard leaving(LocalController controller, int broker, Integer... others) {
         ShardImage shard = controller.image().shard(0).orElseThrow();
         return new AlterShard(
@@ -400,7 +400,7 @@ class DecisionsTest {
     }
 
     @Test
-    void nothingIsDecidedBeforeThereIsACluster() {
+    void commandsAreRejectedBeforeClusterExists() {
         assertThat(new LocalController()
                         .apply(registration(1, new Uuid(1, 1), ""))
                         .error())

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Shard 0 of three brokers has the replicas 1, 2, 3 and is led by 1. */
+/** In a cluster of three brokers, shard 0 has replicas 1, 2 and 3, and leader 1. */
 class ElectionsTest {
     private final Brokers brokers = new Brokers(3);
     private final LocalController controller = brokers.controller();
@@ -24,7 +24,7 @@ class ElectionsTest {
     }
 
     @Test
-    void thePreferredLeaderIsElectedOnceItIsInSyncAgain() {
+    void preferredLeaderIsElectedOnceBackInSync() {
         assertThat(elect(Election.PREFERRED).error()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
         brokers.fence(1);
         assertThat(brokers.shard(0).leader()).isEqualTo(2);
@@ -41,7 +41,7 @@ class ElectionsTest {
     }
 
     @Test
-    void anUncleanElectionIsForShardsThatNobodyLeads() {
+    void uncleanElectionAppliesOnlyToLeaderlessShards() {
         assertThat(elect(Election.UNCLEAN).error()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
         brokers.inSync(0, 1);
         brokers.fence(1);
@@ -52,7 +52,7 @@ class ElectionsTest {
     }
 
     @Test
-    void anUncleanElectionPrefersWhoLedLast() {
+    void uncleanElectionPrefersLastKnownLeader() {
         brokers.inSync(0, 1);
         brokers.fence(1);
         long epoch = brokers.register(1, "another boot");
@@ -64,7 +64,7 @@ class ElectionsTest {
     }
 
     @Test
-    void withoutAnyRunningReplicaNobodyIsElected() {
+    void electionFailsWithoutRunningReplica() {
         for (int id = 1; id <= 3; id++) {
             brokers.fence(id);
         }
@@ -72,7 +72,7 @@ class ElectionsTest {
     }
 
     @Test
-    void electionsForAllNameOnlyThoseThatNeedOne() {
+    void electionForAllShardsReportsOnlyThoseThatNeedOne() {
         assertThat(electAll(Election.PREFERRED)).isEmpty();
         brokers.fence(1);
         List<CommandResult.Item> items = electAll(Election.PREFERRED);
@@ -81,7 +81,7 @@ class ElectionsTest {
     }
 
     @Test
-    void unknownAndRepeatedShardsAreRefused() {
+    void unknownAndDuplicateShardsAreRejected() {
         assertThat(controller
                         .apply(new ElectLeaders(Election.PREFERRED, List.of(0, 99_999, 0)))
                         .items())
@@ -103,7 +103,7 @@ class ElectionsTest {
     }
 
     @Test
-    void aPoolMayElectUncleanlyByItself() {
+    void poolCanAllowAutomaticUncleanElections() {
         brokers.inSync(0, 1);
         brokers.fence(1);
         controller.apply(new AlterPool(0, 0, Optional.of(true)));
@@ -115,7 +115,7 @@ class ElectionsTest {
     }
 
     @Test
-    void aRestartedProcessThatKeptItsLogStaysInSync() {
+    void restartedProcessThatKeptItsLogStaysInSync() {
         long epoch = brokers.register(2, "boot");
         assertThat(brokers.shard(0).isr()).containsExactly(1, 2, 3);
         assertThat(controller.image().broker(2).orElseThrow().fenced()).isTrue();
@@ -125,14 +125,14 @@ class ElectionsTest {
     }
 
     @Test
-    void aRestartedMachineHasToCatchUp() {
+    void rebootedMachineMustCatchUp() {
         brokers.register(2, "another boot");
         assertThat(brokers.shard(0).isr()).containsExactly(1, 3);
         assertThat(brokers.inSync(0, 1, 2, 3).error()).isEqualTo(Errors.INELIGIBLE_REPLICA);
     }
 
     @Test
-    void aRestartedLeaderHandsOverInANewEpoch() {
+    void restartedLeaderIsReplacedInNewEpoch() {
         int epoch = brokers.shard(0).leaderEpoch();
         brokers.register(1, "boot");
         assertThat(brokers.shard(0).leader()).isEqualTo(2);
@@ -141,7 +141,7 @@ class ElectionsTest {
     }
 
     @Test
-    void aBrokerThatDiesAgainBeforeItServesStillLeavesEveryInSyncSet() {
+    void brokerThatDiesAgainBeforeServingLeavesEveryIsr() {
         brokers.register(2, "boot");
         assertThat(ShardDecisions.holdsBack(controller.image(), 2)).isTrue();
         brokers.fence(2);
@@ -153,7 +153,7 @@ class ElectionsTest {
     }
 
     @Test
-    void aWholeClusterThatRestartsElectsWhoComesBack() {
+    void firstBrokerBackIsElectedAfterFullRestart() {
         for (int id = 1; id <= 3; id++) {
             brokers.register(id, "boot");
         }
@@ -164,7 +164,7 @@ class ElectionsTest {
     }
 
     @Test
-    void theLastMemberIsRememberedAlsoIfItNeverLed() {
+    void lastIsrMemberIsRememberedEvenIfItNeverLed() {
         brokers.inSync(0, 1, 3);
         brokers.register(3, "boot");
         brokers.fence(1);

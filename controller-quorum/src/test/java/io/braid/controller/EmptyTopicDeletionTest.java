@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** An empty topic goes only if those still lead who have seen to it that it stays empty. */
+/** An empty topic is deleted only if the leaders that blocked writes to it still lead. */
 class EmptyTopicDeletionTest {
     private final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "host", 9092);
 
@@ -39,7 +39,7 @@ class EmptyTopicDeletionTest {
     }
 
     @Test
-    void oneThatIsLedByThoseWhoHaveClosedItGoes() {
+    void topicIsDeletedIfLeadersAreUnchanged() {
         TopicImage small = create("small", 1);
         TopicImage large = create("large", 1000);
         assertThat(large.shardIds()).hasSize(4);
@@ -51,13 +51,13 @@ class EmptyTopicDeletionTest {
     }
 
     @Test
-    void oneThatHasMoreShardsOrAnotherLeaderStays() {
+    void topicWithNewShardsOrNewLeaderIsKept() {
         TopicImage topic = create("t", 2);
         List<LedShard> leaders = leaders(topic);
         assertThat(delete(topic, leaders.subList(0, 1))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
 
         controller.apply(new Command.CreatePartitions(List.of(new Command.NewPartitions("t", 4)), false));
-        assertThat(delete(topic, leaders)).as("it has grown").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(delete(topic, leaders)).as("the topic has grown").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
 
         List<LedShard> before = leaders(controller.image().topic("t").orElseThrow());
         controller.apply(new Command.FenceBroker(
@@ -68,10 +68,10 @@ class EmptyTopicDeletionTest {
                         .orElseThrow()
                         .leader())
                 .isEqualTo(ShardImage.NO_LEADER);
-        assertThat(delete(topic, before)).as("nobody leads").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(delete(topic, before)).as("there is no leader").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         controller.apply(new Command.UnfenceBroker(
                 1, controller.image().broker(1).orElseThrow().epoch()));
-        assertThat(delete(topic, before)).as("it leads in another epoch").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(delete(topic, before)).as("the leader epoch has changed").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         assertThat(controller.image().topicCount()).isEqualTo(1);
     }
 }

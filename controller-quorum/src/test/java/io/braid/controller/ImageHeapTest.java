@@ -13,7 +13,7 @@ class ImageHeapTest {
     private static final int TOPICS = 200_000;
 
     @Test
-    void aTopicOfOnePartitionTakesLessThan400Bytes() {
+    void singlePartitionTopicUsesLessThan400Bytes() {
         LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 9092);
         SplittableRandom random = new SplittableRandom(1);
         long before = usedHeap();
@@ -31,7 +31,7 @@ class ImageHeapTest {
     }
 
     @Test
-    void aTopicOfAMillionPartitionsTakesNoMoreThanOneOfOne() {
+    void topicHeapDoesNotDependOnPartitionCount() {
         LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 9092);
         long before = usedHeap();
         for (int i = 0; i < 10_000; i++) {

@@ -13,7 +13,7 @@ class MetadataStateTest {
     private static final Uuid CLIENT = new Uuid(1, 1);
 
     @Test
-    void aCommandGivenUpIsNotAppliedLater() {
+    void abandonedCommandIsNotAppliedLater() {
         MetadataState state = apply(MetadataState.EMPTY, 1, 0, 0, new Command.CreateCluster("c", (short) 1));
         state = apply(
                 state,
@@ -36,7 +36,7 @@ class MetadataStateTest {
     }
 
     @Test
-    void whatIsKeptOfClientsIsBounded() {
+    void retainedClientResultsAreBounded() {
         MetadataState state = apply(MetadataState.EMPTY, 1, 0, 0, new Command.CreateCluster("c", (short) 1));
         for (int i = 0; i < 3 * Limits.MAX_CLIENTS; i++) {
             RequestId id = new RequestId(new Uuid(i, 3), 0, 0);
@@ -57,7 +57,7 @@ class MetadataStateTest {
     }
 
     @Test
-    void aBrokersNewIncarnationLetsTheOldResultsGo() {
+    void newIncarnationDropsOldResults() {
         MetadataState state = apply(MetadataState.EMPTY, 1, 0, 0, new Command.CreateCluster("c", (short) 1));
         Uuid first = new Uuid(10, 10);
         state = state.apply(2, new Proposal(new RequestId(first, 0, 0), registration(1, first)))

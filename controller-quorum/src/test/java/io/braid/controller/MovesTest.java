@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Of five brokers the first three have shard 0, and 1 leads it. */
+/** In a cluster of five brokers, shard 0 is on the first three and has leader 1. */
 class MovesTest {
     private final Brokers brokers = new Brokers(3);
     private final LocalController controller = brokers.controller();
@@ -48,7 +48,7 @@ class MovesTest {
     }
 
     @Test
-    void theOldReplicaGoesWhenTheNewOneIsInSync() {
+    void oldReplicaIsRemovedOnceNewOneIsInSync() {
         assertThat(move(1, 2, 4).error()).isEqualTo(Errors.NONE);
         assertThat(shard().replicas()).containsExactly(1, 2, 4, 3);
         assertThat(shard().adding()).containsExactly(4);
@@ -62,7 +62,7 @@ class MovesTest {
     }
 
     @Test
-    void theEpochGrowsWhenAReplicaGoesSoThatItsLateFetchesCountForNothing() {
+    void removingReplicaBumpsEpochToFenceItsLateFetches() {
         move(1, 2, 4);
         int epoch = shard().leaderEpoch();
         brokers.inSync(0, 1, 2, 3, 4);
@@ -70,7 +70,7 @@ class MovesTest {
     }
 
     @Test
-    void aLeaderThatLeavesHandsOverInTheSameRecord() {
+    void removedLeaderIsReplacedInSameRecord() {
         move(4, 2, 3);
         assertThat(shard().leader()).isEqualTo(1);
         int epoch = shard().leaderEpoch();
@@ -82,7 +82,7 @@ class MovesTest {
     }
 
     @Test
-    void allThatAreAddedMustBeInSyncAtOnce() {
+    void allAddedReplicasMustBeInSyncTogether() {
         move(4, 5, 3);
         brokers.inSync(0, 1, 2, 3, 4);
         assertThat(shard().moving()).isTrue();
@@ -94,7 +94,7 @@ class MovesTest {
     }
 
     @Test
-    void anotherOrderTakesEffectAtOnce() {
+    void reorderingTakesEffectImmediately() {
         move(3, 1, 2);
         assertThat(shard().replicas()).containsExactly(3, 1, 2);
         assertThat(shard().moving()).isFalse();
@@ -112,17 +112,17 @@ class MovesTest {
     }
 
     @Test
-    void aMoveTakesThePlaceOfAnother() {
+    void newMoveReplacesMoveInProgress() {
         move(1, 2, 4);
         int epoch = shard().leaderEpoch();
         move(1, 2, 5);
         assertThat(shard().replicas()).containsExactly(1, 2, 5, 3);
         assertThat(shard().adding()).containsExactly(5);
-        assertThat(shard().leaderEpoch()).as("4 drops its log").isEqualTo(epoch + 1);
+        assertThat(shard().leaderEpoch()).as("broker 4 deletes its log").isEqualTo(epoch + 1);
     }
 
     @Test
-    void aDeadBrokersShardsMoveAwayFromIt() {
+    void shardsCanMoveOffDeadBroker() {
         brokers.fence(3);
         assertThat(move(1, 2, 4).error()).isEqualTo(Errors.NONE);
         brokers.inSync(0, 1, 2, 4);
@@ -130,7 +130,7 @@ class MovesTest {
     }
 
     @Test
-    void aMoveOutlivesItsTargetAndItsLeader() {
+    void moveSurvivesFailureOfTargetAndLeader() {
         move(1, 2, 4);
         brokers.fence(4);
         brokers.fence(1);
@@ -145,7 +145,7 @@ class MovesTest {
     static Stream<Arguments> refused() {
         return Stream.of(
                 Arguments.of(List.of(1, 2), Errors.INVALID_REPLICA_ASSIGNMENT, "replication factor 3, not 2"),
-                Arguments.of(List.of(1, 2, 2), Errors.INVALID_REPLICA_ASSIGNMENT, "named twice"),
+                Arguments.of(List.of(1, 2, 2), Errors.INVALID_REPLICA_ASSIGNMENT, "appears twice"),
                 Arguments.of(List.of(1, 2, 9), Errors.INVALID_REPLICA_ASSIGNMENT, "broker 9 is not registered"),
                 Arguments.of(List.of(1, 2, 4), Errors.INVALID_REPLICA_ASSIGNMENT, "broker 4 is cordoned"),
                 Arguments.of(List.of(1, 2, 5), Errors.INVALID_REPLICA_ASSIGNMENT, "broker 5 is not running"));
@@ -153,7 +153,7 @@ class MovesTest {
 
     @ParameterizedTest
     @MethodSource("refused")
-    void whatCannotBeIsRefused(List<Integer> to, Errors error, String message) {
+    void invalidMovesAreRejected(List<Integer> to, Errors error, String message) {
         controller.apply(new CordonBroker(4, true));
         brokers.fence(5);
         ClusterImage before = controller.image();
@@ -164,7 +164,7 @@ class MovesTest {
     }
 
     @Test
-    void aCordonedBrokerIsElectedOnlyWhereNobodyElseCanBe() {
+    void cordonedBrokerIsElectedOnlyAsLastResort() {
         controller.apply(new CordonBroker(2, true));
         brokers.fence(1);
         assertThat(shard().leader()).isEqualTo(3);
@@ -173,7 +173,7 @@ class MovesTest {
     }
 
     @Test
-    void aCordonOutlivesTheProcessAndASnapshot() {
+    void cordonSurvivesRestartAndSnapshot() {
         controller.apply(new CordonBroker(2, true));
         brokers.fence(2);
         brokers.join(2);
@@ -187,7 +187,7 @@ class MovesTest {
     }
 
     @Test
-    void newPoolsAndReplicasLeaveCordonedBrokersOut() {
+    void newPoolsAndReplicasAvoidCordonedBrokers() {
         controller.apply(new CordonBroker(2, true));
         controller.apply(new CordonBroker(5, true));
         brokers.topic("single", 1, 1);
@@ -203,7 +203,7 @@ class MovesTest {
     }
 
     @Test
-    void aSoleReplicaThatIsToGetOthersStillLeadsAgain() {
+    void soleReplicaIsReelectedWhileReplicasAreBeingAdded() {
         brokers.topic("single", 1, 1);
         ShardImage single = controller.image().shards().stream()
                 .filter(s -> s.poolId() > 0)
@@ -218,7 +218,7 @@ class MovesTest {
     }
 
     @Test
-    void anUncleanElectionLeavesOutWhoNeverHadACopy() {
+    void uncleanElectionSkipsReplicasBeingAdded() {
         move(4, 2, 5);
         brokers.inSync(0, 1);
         for (int id : List.of(2, 3)) {
@@ -232,7 +232,7 @@ class MovesTest {
     }
 
     @Test
-    void anOlderClusterMovesNothingUntilItsVersionIsRaised() {
+    void movesRequireMetadataVersionUpgrade() {
         LocalController old = new LocalController();
         old.apply(new Command.CreateCluster("old", MetadataVersion.MIN));
         assertThat(old.apply(new CordonBroker(1, true)).error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
@@ -242,7 +242,7 @@ class MovesTest {
         assertThat(old.image().metadataVersion()).isEqualTo(MetadataVersion.MIN);
         assertThat(old.apply(new Command.RaiseMetadataVersion((short) (MetadataVersion.LATEST + 1)))
                         .message())
-                .contains("this release knows 1 to " + MetadataVersion.LATEST);
+                .contains("this release supports 1 to " + MetadataVersion.LATEST);
         assertThat(old.apply(new Command.RaiseMetadataVersion(MetadataVersion.LATEST))
                         .ok())
                 .isTrue();
@@ -250,7 +250,7 @@ class MovesTest {
     }
 
     @Test
-    void aMovingShardHasTheseBytesAndOneAtRestThoseOfTheFirstRelease() {
+    void onlyMovingShardsUseNewerFormat() {
         ShardImage moving = new ShardImage(65_537, List.of(1, 2, 3), List.of(2), -1, 4, 5, 2, List.of(1), List.of(3));
         ByteWriter out = new ByteWriter();
         RecordCodec.write(out, new MetadataRecord.ShardChanged(moving));
@@ -264,7 +264,7 @@ class MovesTest {
     }
 
     @Test
-    void onlyAValidationHasTheNewerFormOfRaising() {
+    void onlyValidateOnlyUpgradeUsesNewerFormat() {
         byte[] proposed = CommandCodec.encode(
                 new Proposal(new RequestId(new Uuid(1, 1), 0, 0), new Command.RaiseMetadataVersion((short) 2, true)));
         assertThat(CommandCodec.decode(proposed).command())

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PoolsTest {
     @Test
-    void aPoolTakesInBrokersThatCameLater() {
+    void poolGrowsToIncludeNewBrokers() {
         Brokers brokers = new Brokers(1);
         brokers.topic("before", 32, 1);
         TopicImage before = topic(brokers, "before");
@@ -55,7 +55,7 @@ class PoolsTest {
     }
 
     @Test
-    void aReplicatedPoolIsMadeBesideTheFirstOne() {
+    void replicatedPoolIsCreatedAlongsideFirstPool() {
         Brokers brokers = new Brokers(1);
         brokers.topic("single", 1, 1);
         assertThat(brokers.topic("early", 1, 3).error()).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
@@ -68,7 +68,7 @@ class PoolsTest {
     }
 
     @Test
-    void aReplicatedPoolWaitsForEnoughBrokers() {
+    void replicatedPoolRequiresEnoughBrokers() {
         Brokers brokers = new Brokers(2);
         CommandResult.Item item = brokers.controller()
                 .apply(new Command.CreateTopics(
@@ -79,9 +79,9 @@ class PoolsTest {
         assertThat(item.message()).contains("min.brokers.for.pool");
     }
 
-    /** As in Kafka, where a broker that is away gets replicas too if there are not enough others. */
+    /** As in Kafka, a fenced broker also gets replicas if there are not enough others. */
     @Test
-    void aTopicWithThreeReplicasIsMadeWhileOneOfThreeBrokersIsAway() {
+    void threeReplicasAreAssignedWhileOneOfThreeBrokersIsFenced() {
         Brokers brokers = new Brokers(3);
         brokers.fence(2);
         assertThat(brokers.topic("four", 1, 4).message()).contains("only 3 broker(s) are registered");
@@ -104,7 +104,7 @@ class PoolsTest {
     }
 
     @Test
-    void onlyAsManyAbsentBrokersAreTakenAsAreNeededThoseThatRanLast() {
+    void usesOnlyAsManyFencedBrokersAsNeededMostRecentFirst() {
         Brokers brokers = new Brokers(5);
         for (int id : List.of(1, 3, 4, 5)) {
             brokers.fence(id);
@@ -118,7 +118,7 @@ class PoolsTest {
     }
 
     @Test
-    void aPoolThatWasMadeWithTooFewBrokersGetsItsReplicasWhenTheyCome() {
+    void underReplicatedPoolGainsReplicasWhenBrokersJoin() {
         Brokers brokers = new Brokers(1);
         assertThat(brokers.topic("t", 1, -1).replicationFactor()).isEqualTo(1);
         assertThat(PoolGrowth.due(brokers.controller().image())).isEmpty();
@@ -132,7 +132,7 @@ class PoolsTest {
     }
 
     @Test
-    void aPoolWithAsManyReplicasAsWereAskedForStaysUntilATopicWantsMore() {
+    void poolWithExplicitFactorGrowsOnlyWhenTopicWantsMore() {
         Brokers brokers = new Brokers(1);
         brokers.topic("one", 1, 1);
         brokers.join(2);
@@ -143,7 +143,7 @@ class PoolsTest {
     }
 
     @Test
-    void topicsWithoutNumbersGetOnePartition() {
+    void defaultPartitionCountIsOne() {
         assertThat(new Brokers(1).topic("t", -1, 1).partitionCount()).isEqualTo(1);
         assertThat(new Brokers(1, MetadataVersion.KAFKA_GROUP_RECORDS)
                         .topic("t", -1, 1)
@@ -187,7 +187,7 @@ class PoolsTest {
     }
 
     @Test
-    void aPoolsReplicationFactorGrowsInPlace() {
+    void poolReplicationFactorGrowsInPlace() {
         Brokers brokers = new Brokers(1);
         brokers.topic("t", 16, 1);
         assertThat(alter(brokers, 3).error()).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
@@ -233,7 +233,7 @@ class PoolsTest {
     }
 
     @Test
-    void controllersAreAlteredAgainstWhatTheyAre() {
+    void controllerChangeRequiresCurrentControllers() {
         LocalController controller = new Brokers(1).controller();
         ControllerImage first = new ControllerImage(1, 0, "h", 9093, 9094, true);
         ControllerImage second = new ControllerImage(2, 0, "h", 9193, 9194, false);

@@ -18,7 +18,7 @@ class PrefixRuleCommandsTest {
     }
 
     @Test
-    void aRuleIsOneRecordAndKeptInSnapshots() {
+    void ruleIsOneRecordAndSurvivesSnapshot() {
         controller.apply(set("devices.", Operation.set("retention.ms", "5")));
         SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();
         SnapshotCodec.encode(controller.image(), decoder::accept);
@@ -33,7 +33,7 @@ class PrefixRuleCommandsTest {
     }
 
     @Test
-    void aClusterThatIsNotUpgradedTakesNone() {
+    void rulesRequireMetadataVersionUpgrade() {
         LocalController old = LocalController.withOneBroker(1, "PLAINTEXT", "host", 9092);
         ClusterImage image = old.image()
                 .apply(

@@ -41,7 +41,7 @@ class TopicLimitsTest {
     }
 
     @Test
-    void topicsAndPartitionsOfAPrefixAreCountedAcrossAllWaysToMakeThem() {
+    void prefixUsageCountsAllWaysOfAddingTopicsAndPartitions() {
         assertThat(create(2, "shop.a", "other")).allMatch(Item::ok);
         limit("shop.", "topics", "3.0");
         limit("shop.", "partitions", "8.0");
@@ -51,10 +51,9 @@ class TopicLimitsTest {
                 .containsExactly(Errors.NONE, Errors.NONE, Errors.POLICY_VIOLATION, Errors.NONE);
         assertThat(create(1, "shop.d").get(0).message())
                 .isEqualTo(
-                        "Topics with the prefix shop. may have 3 topics together (quota topics of topic-prefix shop.):"
-                                + " they have 3, and this asks for 1 more.");
+                        "Topics with the prefix shop. may have 3 topics in total (quota topics of topic-prefix" + " shop.): they have 3, and the request adds 1.");
         assertThat(grow("shop.a", 4).error()).isEqualTo(Errors.NONE);
-        assertThat(grow("shop.a", 5).message()).contains("may have 8 partitions together");
+        assertThat(grow("shop.a", 5).message()).contains("may have 8 partitions in total");
         assertThat(grow("other", 500).error()).isEqualTo(Errors.NONE);
 
         controller.apply(new Command.DeleteTopics(List.of(Command.TopicRef.named("shop.a"))));
@@ -62,7 +61,7 @@ class TopicLimitsTest {
     }
 
     @Test
-    void theNarrowerPrefixHoldsBesideTheWiderOne() {
+    void nestedPrefixLimitsBothApply() {
         limit("shop.", "partitions", "10.0");
         limit("shop.eu.", "partitions", "4.0");
 
@@ -73,7 +72,7 @@ class TopicLimitsTest {
     }
 
     @Test
-    void whatIsUsedIsKnownAfterASnapshot() {
+    void usageSurvivesSnapshot() {
         limit("shop.", "topics", "2.0");
         create(3, "shop.a", "shop.b", "other");
         SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();

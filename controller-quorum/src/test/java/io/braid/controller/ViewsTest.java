@@ -74,7 +74,7 @@ class ViewsTest {
     }
 
     @Test
-    void aViewHasAPartitionForEachShardThatMayHoldItsTopics() {
+    void viewHasOnePartitionPerShardThatCanHoldItsTopics() {
         create("devices.1", Map.of());
         create("other", Map.of("cleanup.policy", "compact"));
         Item made = createView("all", "devices.");
@@ -87,13 +87,13 @@ class ViewsTest {
     }
 
     @Test
-    void aViewMayComeBeforeItsTopics() {
+    void viewCanBeCreatedBeforeItsTopics() {
         assertThat(createView("all", "devices.").error()).isEqualTo(Errors.NONE);
         assertThat(shards(topic("all"))).isEqualTo(ordinaryShards()).isNotEmpty();
     }
 
     @Test
-    void shardsThatAreAddedGetFurtherPartitions() {
+    void addedShardsGetAdditionalViewPartitions() {
         createView("all", "");
         List<Integer> before = shards(topic("all"));
         brokers.join(2);
@@ -109,7 +109,7 @@ class ViewsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"scratch in.a all", "in.a all scratch", "in.a scratch all", "scratch all in.a"})
-    void aViewDoesNotCoverThePoolOfAnUnrelatedTopic(String order) {
+    void viewDoesNotCoverPoolOfUnrelatedTopic(String order) {
         brokers.join(2);
         for (String name : order.split(" ", -1)) {
             Item created = name.equals("all")
@@ -121,7 +121,7 @@ class ViewsTest {
     }
 
     @Test
-    void aLaterTopicInAnExistingPoolAppendsThatPoolToItsViewsOnly() {
+    void laterTopicAppendsItsPoolOnlyToMatchingViews() {
         brokers.join(2);
         brokers.topic("scratch", 1, 1);
         createView("all", "in.");
@@ -138,7 +138,7 @@ class ViewsTest {
     }
 
     @Test
-    void aViewCoversTopicsThatPrecedeItInTheSameCommand() {
+    void viewCoversEarlierTopicsOfSameCommand() {
         brokers.join(2);
         brokers.topic("scratch", 1, 1);
         brokers.topic("replicated", 1, 2);
@@ -149,7 +149,7 @@ class ViewsTest {
     }
 
     @Test
-    void aViewFromLevelEightKeepsItsPartitionsAfterTheUpgrade() {
+    void levelEightViewKeepsItsPartitionsAfterUpgrade() {
         brokers = new Brokers(3, MetadataVersion.PREFIXES);
         brokers.topic("in.a", 1, 3);
         createView("all", "in.");
@@ -175,7 +175,7 @@ class ViewsTest {
     }
 
     @Test
-    void aViewOfOneCommandCoversPoolsOfThatCommand() {
+    void viewCoversPoolsCreatedBySameCommand() {
         brokers.join(2);
         create(
                 NewTopic.of(new Uuid(1, 1), "all", 1, 1, Map.of(TopicImage.VIEW_OF, "d")),
@@ -184,15 +184,15 @@ class ViewsTest {
     }
 
     @Test
-    void whatAViewCannotShowIsRefused() {
+    void compactedTopicsUnderViewAreRejected() {
         create("logs.compacted", Map.of("cleanup.policy", "compact"));
         assertThat(createView("all-logs", "logs."))
                 .extracting(Item::error, Item::message)
                 .containsExactly(
-                        Errors.POLICY_VIOLATION, "a view cannot show compacted topics, and logs.compacted is one");
+                        Errors.POLICY_VIOLATION, "a view cannot include compacted topics, and logs.compacted is compacted");
         create("devices.1", Map.of());
         createView("all", "devices.");
-        String why = "the view all shows topics that begin with devices., and cannot show compacted ones";
+        String why = "the view all covers topics that start with devices., and cannot include compacted topics";
         assertThat(create("devices.2", Map.of("cleanup.policy", "delete,compact")))
                 .extracting(Item::error, Item::message)
                 .containsExactly(Errors.POLICY_VIOLATION, why);
@@ -205,7 +205,7 @@ class ViewsTest {
 
     @ParameterizedTest
     @CsvSource({"all,view.of,other", "devices.1,view.of,x"})
-    void whatAViewShowsStaysAsItIs(String topic, String key, String value) {
+    void viewCoverageCannotBeAltered(String topic, String key, String value) {
         create("devices.1", Map.of());
         createView("all", "devices.");
         assertThat(configure(topic, Operation.set(key, value)).error()).isEqualTo(Errors.INVALID_CONFIG);
@@ -215,7 +215,7 @@ class ViewsTest {
     }
 
     @Test
-    void aViewTakesNoFurtherPartitions() {
+    void partitionsCannotBeAddedToView() {
         createView("all", "devices.");
         int more = topic("all").partitionCount() + 1;
         Item item = brokers.controller()
@@ -227,7 +227,7 @@ class ViewsTest {
     }
 
     @Test
-    void aSnapshotHoldsViews() {
+    void viewsSurviveSnapshot() {
         createView("all", "devices.");
         createView("every", "");
         SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();
@@ -240,7 +240,7 @@ class ViewsTest {
     }
 
     @Test
-    void aViewNeedsItsLevelOfMetadata() {
+    void viewRequiresItsMetadataVersion() {
         Command command = new CreateTopics(
                 List.of(NewTopic.of(new Uuid(1, 1), "all", 1, 1, Map.of(TopicImage.VIEW_OF, "d"))),
                 PoolPolicy.DEFAULT,

@@ -32,7 +32,7 @@ class AclsTest {
     };
 
     @Property(tries = 300)
-    void decidesAsAListOfAllAclsWouldByKafkasRules(@ForAll long seed) {
+    void matchesLinearScanWithKafkaSemantics(@ForAll long seed) {
         Random random = new Random(seed);
         Set<AclBinding> list = new LinkedHashSet<>();
         Acls acls = Acls.EMPTY;
@@ -72,7 +72,7 @@ class AclsTest {
     }
 
     @Test
-    void aRightOnAPrefixIsOneOnAllThatMayBeginSo() {
+    void prefixPermissionMustCoverAllPossibleNames() {
         Acls acls = allow(Acls.EMPTY, "User:wide", "shop", PatternType.PREFIXED);
         acls = allow(acls, "User:same", "shop.", PatternType.PREFIXED);
         acls = allow(acls, "User:narrow", "shop.eu.", PatternType.PREFIXED);
@@ -93,7 +93,7 @@ class AclsTest {
         assertThat(onShop(denied, "User:same")).isEqualTo(Acls.Verdict.DENIED);
         assertThat(onShop(denied, "User:wide")).isEqualTo(Acls.Verdict.ALLOWED);
         assertThat(onShop(allow(Acls.EMPTY, "User:other", "shop.a", PatternType.LITERAL), "User:narrow"))
-                .as("somebody has a right on one of them")
+                .as("another principal has an ACL on one of the names")
                 .isEqualTo(Acls.Verdict.DENIED);
         assertThat(onShop(allow(Acls.EMPTY, "User:other", "store", PatternType.PREFIXED), "User:narrow"))
                 .isEqualTo(Acls.Verdict.UNDECIDED);
@@ -104,13 +104,13 @@ class AclsTest {
     }
 
     @Test
-    void aDecisionTakesAsManyLooksWithVeryManyAclsAsWithTen() {
+    void lookupCountDoesNotDependOnAclCount() {
         int few = looks(acls(10));
         int many = looks(acls(100_000));
         assertThat(many).isEqualTo(few).isLessThan(20);
     }
 
-    /** For each tenant a prefix of its own; one in ten also has a name and a denial. */
+    /** Gives each tenant a prefix. Every tenth also has a literal name and a denial. */
     private static Acls acls(int count) {
         Acls acls = Acls.EMPTY;
         for (int i = 0; acls.size() < count; i++) {
@@ -134,7 +134,7 @@ class AclsTest {
     }
 
     @Test
-    void aNetworkStandsForItsAddresses() {
+    void networkMatchesItsAddresses() {
         HostPattern network = HostPattern.of("10.1.128.0/17");
         assertThat(network.matches(address("10.1.128.0"))).isTrue();
         assertThat(network.matches(address("10.1.255.255"))).isTrue();
@@ -152,7 +152,7 @@ class AclsTest {
         assertThat(HostPattern.of("no.address").isBrokenNetwork()).isFalse();
     }
 
-    // ---- Kafka's rules over a plain list
+    // ---- reference implementation: Kafka's rules on a plain list
 
     private static Acls.Verdict naive(
             Set<AclBinding> all, String who, String where, AclOperation what, ResourceType type, String name) {

@@ -17,7 +17,7 @@ import net.jqwik.api.constraints.Size;
 class HashTrieTest {
     private record Entry(int key, int value) {}
 
-    /** Hashes of few values, so that lists of equal hashes and deep paths come up. */
+    /** Uses few distinct hashes, to cause collisions and deep paths. */
     private record FewHashes() implements HashTrie.Keys<Integer, Entry> {
         @Override
         public int hash(Integer key) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class PlacementTest {
     @Test
-    void partitionsGoRoundThePool() {
+    void partitionsWrapAroundPool() {
         Placement placement = new Placement(0, 2, 14, 1, 16);
         assertThat(placement.shardOf(0)).isEqualTo(ShardImage.id(2, 14));
         assertThat(placement.shardOf(2)).isEqualTo(ShardImage.id(2, 0));
@@ -16,7 +16,7 @@ class PlacementTest {
     }
 
     @Test
-    void addedPartitionsFollowTheirOwnRule() {
+    void addedPartitionsUseTheirOwnPlacement() {
         Placements placements = Placements.of(new Placement(0, 0, 3, 1, 4)).and(new Placement(6, 0, 1, 3, 10));
         assertThat(placements.shardOf(5)).isEqualTo(ShardImage.id(0, 0));
         assertThat(placements.shardOf(6)).isEqualTo(ShardImage.id(0, 1));
@@ -24,12 +24,12 @@ class PlacementTest {
     }
 
     @Test
-    void aStrideThatMissesShardsIsRefused() {
+    void strideThatSkipsShardsIsRejected() {
         assertThatThrownBy(() -> new Placement(0, 0, 0, 4, 16)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void aPartitionThatDoesNotExistIsAnError() {
+    void missingPartitionIsAnError() {
         TopicImage topic = new TopicImage(
                 new Uuid(1, 2), "t", 3, false, Placements.of(new Placement(0, 0, 0, 1, 16)), Configs.EMPTY);
         assertThatThrownBy(() -> topic.shardOf(3)).isInstanceOf(IndexOutOfBoundsException.class);

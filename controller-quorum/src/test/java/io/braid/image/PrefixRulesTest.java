@@ -15,7 +15,7 @@ class PrefixRulesTest {
     }
 
     @Test
-    void theLongestPrefixThatHasASettingGivesIt() {
+    void longestPrefixWithTheKeyWins() {
         PrefixRules rules = rule(PrefixRules.NONE, "shop.", Map.of("a", "shop", "b", "shop", "c", "shop"));
         rules = rule(rules, "shop.eu.", Map.of("b", "eu", "c", "eu"));
         rules = rule(rules, "shop.eu.orders", Map.of("d", "orders"));
@@ -32,7 +32,7 @@ class PrefixRulesTest {
     }
 
     @Test
-    void theClustersOwnTopicsAreUnderNoRule() {
+    void rulesDoNotApplyToInternalTopics() {
         PrefixRules rules = rule(PrefixRules.NONE, "_", Map.of("retention.ms", "1"));
         Placements anywhere = Placements.of(new Placement(0, 0, 0, 1, 1));
         TopicImage offsets = new TopicImage(Uuid.randomUuid(), "__consumer_offsets", 1, true, anywhere, Configs.EMPTY);
@@ -43,7 +43,7 @@ class PrefixRulesTest {
     }
 
     @Test
-    void aLookTakesAsLongWithVeryManyRulesAsWithTen() {
+    void lookupCountDoesNotDependOnRuleCount() {
         int few = looks(10);
         int many = looks(100_000);
         assertThat(many).isEqualTo(few).isLessThan(6);
@@ -61,7 +61,7 @@ class PrefixRulesTest {
     }
 
     @Test
-    void configsOverOthersAreAsMapsWould() {
+    void configMergeMatchesMapMerge() {
         Random random = new Random(7);
         for (int round = 0; round < 1000; round++) {
             Map<String, String> over = some(random);

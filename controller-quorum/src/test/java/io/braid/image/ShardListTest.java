@@ -22,7 +22,7 @@ class ShardListTest {
     }
 
     @Test
-    void editsDoWhatTheyDoToAnOrdinaryListAndLeaveEarlierOnesAlone() {
+    void editsMatchPlainListAndLeaveOriginalsUnchanged() {
         Random random = new Random(11);
         List<ShardImage> expected = new ArrayList<>();
         ShardList list = ShardList.EMPTY;
@@ -64,7 +64,7 @@ class ShardListTest {
     }
 
     @Test
-    void equalContentsAreEqualHoweverTheyCameAbout() {
+    void equalityDoesNotDependOnEditHistory() {
         ShardList.Edit edit = of(300).edit();
         edit.put(300, shard(300, 0));
 
@@ -72,14 +72,14 @@ class ShardListTest {
     }
 
     @Test
-    void anEditWithoutChangesGivesTheSameList() {
+    void emptyEditReturnsSameList() {
         ShardList list = of(300);
 
         assertThat(list.edit().done()).isSameAs(list);
     }
 
     @Test
-    void thereAreNoGaps() {
+    void gapsAreRejected() {
         assertThatThrownBy(() -> of(3).edit().put(4, shard(4, 0))).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> of(3).get(3)).isInstanceOf(IndexOutOfBoundsException.class);
     }

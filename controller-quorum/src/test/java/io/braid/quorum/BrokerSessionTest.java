@@ -58,7 +58,7 @@ class BrokerSessionTest {
     }
 
     @Test
-    void registersOnceThereIsACluster() throws Exception {
+    void registersOnceClusterExists() throws Exception {
         BrokerSession session = start(1, true);
         assertThat(session.submit(TestClusters.topic("early", 1))
                         .get(60, TimeUnit.SECONDS)
@@ -70,7 +70,7 @@ class BrokerSessionTest {
     }
 
     @Test
-    void aBrokerWaitsForAControllerThatStartsAndIsNotHungUpOn() throws Exception {
+    void brokerWaitsForStartingControllerWithoutBeingDisconnected() throws Exception {
         createCluster();
         server.close();
         AtomicInteger answered = new AtomicInteger();
@@ -137,7 +137,7 @@ class BrokerSessionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void imagesComeInOrderAndEndUpEqual(boolean local) throws Exception {
+    void imagesArriveInOrderAndConverge(boolean local) throws Exception {
         BrokerSession session = serving(1, local);
         List<Long> versions = new CopyOnWriteArrayList<>();
         List<Integer> created = new CopyOnWriteArrayList<>();
@@ -158,7 +158,7 @@ class BrokerSessionTest {
     }
 
     @Test
-    void aBrokerThatIsFarBehindGetsASnapshot() throws Exception {
+    void brokerFarBehindGetsSnapshot() throws Exception {
         BrokerSession first = serving(1, true);
         for (int i = 0; i < 12; i++) {
             first.submit(TestClusters.topics(i * 10_000, 10_000, 40)).get(60, TimeUnit.SECONDS);
@@ -170,7 +170,7 @@ class BrokerSessionTest {
     }
 
     @Test
-    void keepsItsImageWhileTheControllerIsAwayAndGoesOn() throws Exception {
+    void keepsImageDuringControllerOutageAndResumes() throws Exception {
         BrokerSession session = serving(1, false);
         session.submit(TestClusters.topic("before", 1)).get(60, TimeUnit.SECONDS);
         int port = server.localAddress().getPort();
@@ -185,7 +185,7 @@ class BrokerSessionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aBrokerThatGoesAwayIsFenced(boolean local) throws Exception {
+    void disconnectedBrokerIsFenced(boolean local) throws Exception {
         BrokerSession watching = serving(1, true);
         BrokerSession going = serving(2, local);
         CompletableFuture<ClusterImage> fenced = new CompletableFuture<>();
@@ -200,7 +200,7 @@ class BrokerSessionTest {
     }
 
     @Test
-    void anIdInUseIsRefusedWhileItsConnectionLives() throws Exception {
+    void duplicateIdIsRejectedWhileItsConnectionIsOpen() throws Exception {
         serving(1, false);
         SessionConfig config = SessionConfig.of(TestClusters.registration(1));
         BrokerSession second = start(
@@ -212,7 +212,7 @@ class BrokerSessionTest {
                         Duration.ofMillis(200)),
                 false);
         assertThatThrownBy(() -> second.ready().get(60, TimeUnit.SECONDS))
-                .hasMessageContaining("another process runs as broker 1");
+                .hasMessageContaining("another process is already connected as broker 1");
     }
 
     @Test

@@ -45,14 +45,14 @@ class BrokersAndControllersTest {
     }
 
     @Test
-    void aBrokerWhoseConnectionsEndIsFencedWithinItsGrace() throws Exception {
+    void disconnectedBrokerIsFencedWithinGracePeriod() throws Exception {
         BrokerSession staying = serving(1);
         BrokerSession going = serving(2);
         replicated(staying);
         long began = System.nanoTime();
         going.close();
         TestQuorum.await(
-                "not fenced", () -> staying.image().broker(2).orElseThrow().fenced());
+                "the broker is not fenced", () -> staying.image().broker(2).orElseThrow().fenced());
         assertThat(System.nanoTime() - began)
                 .isLessThan(TestQuorum.QUICK.sessionTimeout().toNanos());
         assertThat(staying.image().shards())
@@ -60,7 +60,7 @@ class BrokersAndControllersTest {
     }
 
     @Test
-    void brokersKeepTheirPlaceWhenTheLeaderOfTheControllersGoes() throws Exception {
+    void brokersStayRegisteredAcrossControllerFailover() throws Exception {
         BrokerSession first = serving(1);
         BrokerSession second = serving(2);
         replicated(first);
@@ -68,24 +68,24 @@ class BrokersAndControllersTest {
         quorum.stop(quorum.leaderId());
         CommandResult created = second.submit(TestClusters.topic("after", 1)).get(60, TimeUnit.SECONDS);
         assertThat(created.items().get(0).error()).isEqualTo(Errors.NONE);
-        TestQuorum.await("not seen", () -> first.image().topic("after").isPresent());
+        TestQuorum.await("the broker does not see the topic", () -> first.image().topic("after").isPresent());
         assertThat(first.image().brokers()).isEqualTo(before.brokers());
         assertThat(first.image().shards().subList(0, before.shards().size())).isEqualTo(before.shards());
     }
 
     @Test
-    void withoutAMajorityTheImageServesOnAndTheSessionGoesOnAfterwards() throws Exception {
+    void imageStaysAvailableWithoutMajorityAndSessionResumes() throws Exception {
         BrokerSession session = serving(quorum.session(1, Duration.ofSeconds(10)));
         ClusterImage before = session.image();
         Duration aWhile = Duration.ofSeconds(1);
-        TestQuorum.await("it is not heard", () -> session.isHeardWithin(aWhile));
+        TestQuorum.await("heartbeats are not acknowledged", () -> session.isHeardWithin(aWhile));
         int stopped = quorum.followerId();
         quorum.stop(stopped);
         quorum.stop(quorum.followerId());
-        TestQuorum.await("one of three is enough", () -> !session.isHeardWithin(aWhile));
+        TestQuorum.await("one controller of three counts as a majority", () -> !session.isHeardWithin(aWhile));
         CompletableFuture<CommandResult> waiting = session.submit(TestClusters.topic("later", 1));
         assertThat(waiting.get(60, TimeUnit.SECONDS).error()).isEqualTo(Errors.REQUEST_TIMED_OUT);
-        // What the leader had committed just before, of itself, may have come meanwhile.
+        // The leader's own last commits may have arrived meanwhile.
         assertThat(session.image().brokers()).isEqualTo(before.brokers());
         assertThat(session.image().topic("later")).isEmpty();
         quorum.start(stopped);
@@ -97,7 +97,7 @@ class BrokersAndControllersTest {
         TestQuorum.await(
                 "still fenced", () -> !session.image().broker(1).orElseThrow().fenced());
         assertThat(session.image().broker(1).orElseThrow().epoch()).isEqualTo(session.brokerEpoch());
-        TestQuorum.await("it is not heard again", () -> session.isHeardWithin(aWhile));
+        TestQuorum.await("heartbeats are still not acknowledged", () -> session.isHeardWithin(aWhile));
     }
 
     @Test
@@ -114,7 +114,7 @@ class BrokersAndControllersTest {
             assertThat(created.ok()).isTrue();
             for (QuorumController controller : quorum.all()) {
                 TestQuorum.await(
-                        "a controller waits",
+                        "a controller has not applied the topic",
                         () -> controller.node().image().topic("meanwhile").isPresent());
             }
         } finally {
@@ -135,19 +135,19 @@ class BrokersAndControllersTest {
         watching.submit(TestClusters.topic("news", 1)).get(60, TimeUnit.SECONDS);
         blocked.await();
         long until = System.nanoTime() + 2 * TestQuorum.QUICK.sessionTimeout().toNanos();
-        TestQuorum.await("time stands still", () -> System.nanoTime() - until > 0);
+        TestQuorum.await("the time has not elapsed", () -> System.nanoTime() - until > 0);
         assertThat(watching.image().broker(2).orElseThrow().fenced()).isFalse();
         done.countDown();
     }
 
     @Test
-    void leadershipGoesBackToAReturnedBrokerOnceItIsInSync() throws Exception {
+    void leadershipReturnsToRestartedBrokerOnceInSync() throws Exception {
         BrokerSession first = serving(1);
         BrokerSession second = serving(2);
         replicated(first);
         second.leave().get(60, TimeUnit.SECONDS);
         second.close();
-        TestQuorum.await("not moved", () -> first.image().shards().stream().allMatch(s -> s.leader() == 1));
+        TestQuorum.await("leadership has not moved", () -> first.image().shards().stream().allMatch(s -> s.leader() == 1));
         BrokerSession back = serving(2);
         ShardImage shard = first.image().shards().stream()
                 .filter(s -> s.replicas().get(0) == 2)
@@ -165,12 +165,12 @@ class BrokersAndControllersTest {
                 .get(60, TimeUnit.SECONDS);
         assertThat(joined.error()).isEqualTo(Errors.NONE);
         TestQuorum.await(
-                "not given back",
+                "leadership has not returned",
                 () -> first.image().shard(shard.id()).orElseThrow().leader() == 2);
     }
 
     @Test
-    void whatNobodySaysOfATopicIsUpToTheControllersAndTheNumberOfBrokers() throws Exception {
+    void topicDefaultsComeFromControllersAndBrokerCount() throws Exception {
         BrokerSession first = serving(1);
         CommandResult.Item created = create(first, NewTopic.DEFAULT_COUNT, NewTopic.DEFAULT_COUNT);
         assertThat(created.partitionCount()).isEqualTo(5);
@@ -181,7 +181,7 @@ class BrokersAndControllersTest {
     }
 
     @Test
-    void aSessionLeavesAControllerThatStandsStill() {
+    void sessionSwitchesFromStalledController() {
         StaleFeed feed = new StaleFeed(java.time.Duration.ofNanos(100));
         assertThat(feed.isStale(5, 5, 0)).isFalse();
         assertThat(feed.isStale(6, 5, 10)).isFalse();

@@ -18,7 +18,7 @@ class CacheEvictionTest {
     Path directory;
 
     @Test
-    void theThreadHasEndedBeforeTheLogCloses() throws Exception {
+    void evictionThreadStopsBeforeLogCloses() throws Exception {
         Voter self = new Voter(Integer.parseInt(ID), 0, "127.0.0.1", TestQuorum.freePort());
         QuorumConfig config = new QuorumConfig(
                 self, List.of(self), "127.0.0.1", directory, Duration.ofSeconds(2), Duration.ofSeconds(4), 50);

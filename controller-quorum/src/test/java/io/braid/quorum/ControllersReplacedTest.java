@@ -26,25 +26,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Controllers are replaced, added and removed while metadata changes all the time. The log was purged, so that who comes new gets a
- * snapshot; and the leader is killed on the way.
+ * Replaces, adds and removes controllers under continuous metadata changes. The log is purged so that a new controller
+ * needs a snapshot, and the leader is killed midway.
  */
 @Timeout(240)
 @Tag("long")
 class ControllersReplacedTest {
     private static final int SNAPSHOT_ENTRIES = 50;
 
-    /** How far a new controller has come when the leader is killed. */
+    /** The progress of the new controller at which the leader is killed. */
     enum Moment {
-        /** It is not started yet. */
+        /** It has not started yet. */
         EXPECTED,
-        /** It said to the leader that it begins. */
+        /** It has claimed its generation from the leader. */
         CLAIMED,
-        /** Its member of the Raft group runs. */
+        /** Its Raft member is running. */
         STARTED,
         /** It has a snapshot. */
         SNAPSHOT,
-        /** It votes. */
+        /** It is a voter. */
         VOTES
     }
 
@@ -71,7 +71,7 @@ class ControllersReplacedTest {
 
     @ParameterizedTest
     @EnumSource
-    void aControllerIsReplacedAlthoughTheLeaderIsKilled(Moment moment) throws Exception {
+    void controllerIsReplacedEvenIfLeaderIsKilled(Moment moment) throws Exception {
         int lost = quorum.followerId();
         quorum.wipe(lost);
         int generation = alter(AlterQuorumRequest.replace(lost)).generation();
@@ -108,13 +108,13 @@ class ControllersReplacedTest {
     }
 
     @Test
-    void aNewControllerThatIsGoneBeforeItVotesIsReplacedAgain() throws Exception {
+    void newControllerThatFailsBeforeVotingIsReplacedAgain() throws Exception {
         int lost = quorum.followerId();
         quorum.wipe(lost);
         int first = alter(AlterQuorumRequest.replace(lost)).generation();
-        alter(AlterQuorumRequest.claim(lost, first)); // it began, and is gone again with its disk
+        alter(AlterQuorumRequest.claim(lost, first)); // it started, and then lost its disk again
         TestQuorum.await(
-                "the lost one still votes",
+                "the lost controller is still a voter",
                 () -> quorum.leader().node().voters().size() == 2);
         load.awaitRounds(5);
         assertThatThrownBy(() -> quorum.start(lost)).hasMessageContaining("run: braid quorum replace " + lost);
@@ -139,7 +139,7 @@ class ControllersReplacedTest {
 
     private void awaitMoment(Moment moment, int id, int generation) {
         Path raft = quorum.directory(id).resolve(RaftSetup.GROUP.getUuid().toString());
-        TestQuorum.await("it does not get to " + moment, () -> switch (moment) {
+        TestQuorum.await("the controller does not reach " + moment, () -> switch (moment) {
             case EXPECTED -> true;
             case CLAIMED ->
                 quorum.leader().node().image().controller(id).orElseThrow().joined();
@@ -164,13 +164,13 @@ class ControllersReplacedTest {
         long version = quorum.leader().node().image().version();
         for (QuorumController each : quorum.all()) {
             TestQuorum.await(
-                    "controller " + each.node().self().nodeId() + " stands still",
+                    "controller " + each.node().self().nodeId() + " is not advancing",
                     () -> each.node().image().version() >= version);
         }
         assertThat(quorum.failed()).isEmpty();
     }
 
-    /** As the command line does. */
+    /** Changes the quorum as the command line does. */
     private AlterQuorumResponse alter(AlterQuorumRequest request) throws Exception {
         int port = quorum.all().get(0).address().getPort();
         try (QuorumClient client = new QuorumClient("127.0.0.1", port, group, Duration.ofSeconds(60))) {

@@ -25,15 +25,15 @@ class FirstVotesTest {
     Path directory;
 
     @Test
-    void aNewVoterVotesThoughTheLeaderDiedBeforeItToldIt() throws Exception {
+    void newVoterVotesEvenIfLeaderDiedBeforeConfirmingIt() throws Exception {
         Voter leader = new Voter(1, 0, "127.0.0.1", TestQuorum.freePort());
         Voter candidate = new Voter(2, 0, "127.0.0.1", TestQuorum.freePort());
         Voter fresh = new Voter(3, 7, "127.0.0.1", TestQuorum.freePort());
         try (RaftServer member = started(fresh, List.of());
                 RaftServer other = started(candidate, List.of(candidate, leader))) {
-            TestQuorum.await("it takes nothing", () -> takes(member, oldVoters(leader, candidate, fresh)));
+            TestQuorum.await("the member accepts no entry", () -> takes(member, oldVoters(leader, candidate, fresh)));
             other.getServerRpc().addRaftPeers(List.of(fresh.toPeer()));
-            TestQuorum.await("it does not vote", () -> votes(other, candidate, fresh));
+            TestQuorum.await("the member does not vote", () -> votes(other, candidate, fresh));
         }
     }
 
@@ -59,7 +59,7 @@ class FirstVotesTest {
         }
     }
 
-    /** From the leader, while the new one is still being taken in: the first entry of the log, with the voters as they were. */
+    /** Builds the leader's request to a joining member: the first log entry, with the old voters. */
     private static AppendEntriesRequestProto oldVoters(Voter leader, Voter candidate, Voter fresh) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(request(leader, fresh))
@@ -85,7 +85,7 @@ class FirstVotesTest {
                     .getServerReply()
                     .getSuccess();
         } catch (IOException | StatusRuntimeException e) {
-            return false; // it refuses to be asked, or takes long
+            return false; // it rejected the request or timed out
         }
     }
 

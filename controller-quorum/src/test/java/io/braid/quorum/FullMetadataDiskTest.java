@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A controller whose file system is filled by others. Skipped where a tmpfs cannot be mounted. */
+/** Tests a controller whose file system is filled by other data. Skipped if a tmpfs cannot be mounted. */
 @Timeout(180)
 class FullMetadataDiskTest {
     @TempDir
@@ -41,7 +41,7 @@ class FullMetadataDiskTest {
     }
 
     @Test
-    void topicsAreDeletedAndNotCreatedUntilThereIsSpace() throws Exception {
+    void topicsCanBeDeletedButNotCreatedUntilSpaceIsFreed() throws Exception {
         Path filler = disk.resolve("filler");
         try (QuorumNode node = start()) {
             TestClusters.createWithOneBroker(node);
@@ -61,14 +61,14 @@ class FullMetadataDiskTest {
             assertNothingIsCreated(node);
             Files.delete(filler);
             TestQuorum.await(
-                    "no topic can be made",
+                    "topic creation still fails",
                     () -> node.submit(TestClusters.topic("new", 1)).join().ok());
         }
         assertThat(fatal).hasValue(null);
     }
 
     @Test
-    void anotherControllerLeadsWhenTheDiskOfTheLeaderIsFull() throws Exception {
+    void leadershipMovesWhenLeaderDiskIsFull() throws Exception {
         Path all = Files.createDirectory(directory.resolve("all"));
         Files.createSymbolicLink(all.resolve("node-1"), disk);
         try (TestQuorum quorum = new TestQuorum(all, 3).startAll()) {
@@ -77,10 +77,10 @@ class FullMetadataDiskTest {
             }
             TestClusters.createWithOneBroker(quorum.leader().node());
             fill(disk.resolve("filler"));
-            TestQuorum.await("it still leads", () -> quorum.leaderId() != 1);
+            TestQuorum.await("the controller is still the leader", () -> quorum.leaderId() != 1);
             quorum.createTopics(0, 3);
             QuorumNode full = quorum.get(1).node();
-            TestQuorum.await("it does not follow", () -> full.image().topicCount() == 3);
+            TestQuorum.await("the controller does not replicate", () -> full.image().topicCount() == 3);
             assertThat(quorum.failed()).isEmpty();
         }
     }
@@ -91,13 +91,13 @@ class FullMetadataDiskTest {
         assertThat(refused.message()).contains("no space for the metadata log", "metadata");
     }
 
-    /** Takes all the space that there is now; what the node gives up later stays free. */
+    /** Fills the currently free space. Space that the node releases later stays free. */
     private void fill(Path filler) throws IOException {
         int free = Math.toIntExact(Files.getFileStore(disk).getUsableSpace());
         try {
             Files.write(filler, new byte[free], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
-            assertThat(e).hasMessageContaining("No space left"); // the node took some of it
+            assertThat(e).hasMessageContaining("No space left"); // the node used some of it
         }
     }
 

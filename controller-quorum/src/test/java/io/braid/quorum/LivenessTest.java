@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class LivenessTest {
     private static final long MS = 1_000_000;
-    /** Close to the end of the clock's range, which wraps around. */
+    /** Close to the overflow of the clock. */
     private static final long START = Long.parseLong("9223372036854775807") - 50 * MS;
 
     private final Liveness liveness = new Liveness(
@@ -17,14 +17,14 @@ class LivenessTest {
             START - 1_000 * MS);
 
     @Test
-    void aBrokerThatIsNotHeardOfExpires() {
+    void silentBrokerExpires() {
         liveness.heard(1, 7, 100, START);
         assertThat(liveness.expired(START + 299 * MS)).isEmpty();
         assertThat(liveness.expired(START + 300 * MS)).containsExactly(new Liveness.Expired(1, 7));
     }
 
     @Test
-    void aClosedConnectionLeavesAShortGrace() {
+    void closedConnectionStartsShortGracePeriod() {
         liveness.heard(1, 7, 100, START);
         liveness.closed(1, 100, START + 10 * MS);
         assertThat(liveness.expired(START + 39 * MS)).isEmpty();
@@ -34,7 +34,7 @@ class LivenessTest {
     }
 
     @Test
-    void theEndOfAnOlderConnectionMeansNothing() {
+    void closeOfOlderConnectionIsIgnored() {
         liveness.heard(1, 7, 100, START);
         liveness.heard(1, 7, 101, START + MS);
         liveness.closed(1, 100, START + 2 * MS);
@@ -42,14 +42,14 @@ class LivenessTest {
     }
 
     @Test
-    void anOlderIncarnationIsNotHeard() {
+    void olderIncarnationIsIgnored() {
         liveness.heard(1, 8, 101, START);
         liveness.heard(1, 7, 100, START + 200 * MS);
         assertThat(liveness.expired(START + 300 * MS)).containsExactly(new Liveness.Expired(1, 8));
     }
 
     @Test
-    void anIdIsInUseWhileItsConnectionLives() {
+    void idIsInUseWhileItsConnectionIsOpen() {
         liveness.heard(1, 7, 100, START);
         assertThat(liveness.connectedElsewhere(1, 101, START)).isTrue();
         assertThat(liveness.connectedElsewhere(1, 100, START)).isFalse();
@@ -58,7 +58,7 @@ class LivenessTest {
     }
 
     @Test
-    void aNewLeaderGivesAGraceToThoseItDoesNotHear() {
+    void newLeaderGivesUnknownBrokersGracePeriod() {
         liveness.heard(1, 7, 100, START);
         liveness.startLeading(Map.of(1, 7L, 2, 9L), START + 200 * MS);
         assertThat(liveness.expired(START + 300 * MS)).containsExactly(new Liveness.Expired(2, 9));
@@ -66,7 +66,7 @@ class LivenessTest {
     }
 
     @Test
-    void aLeaderThatHasJustStartedWaitsForOthersToStart() {
+    void freshlyStartedLeaderWaitsForBrokersToStart() {
         Liveness young = new Liveness(
                 new LivenessConfig(
                         Duration.ofMillis(300), Duration.ofMillis(30), Duration.ofMillis(100), Duration.ofMillis(250)),
@@ -77,19 +77,19 @@ class LivenessTest {
     }
 
     @Test
-    void aNewLeaderWaitsNoLongerForABrokerThatLeftItWhileAnotherLed() {
+    void newLeaderDoesNotExtendSessionOfDisconnectedBroker() {
         liveness.heard(1, 7, 100, START);
         liveness.heard(2, 9, 200, START);
         liveness.closed(1, 100, START + 100 * MS);
         liveness.closed(2, 200, START + 100 * MS);
-        liveness.heard(2, 9, 201, START + 110 * MS); // it came back, so that it lives
+        liveness.heard(2, 9, 201, START + 110 * MS); // it reconnected, so it is alive
         long elected = START + 2_000 * MS;
         liveness.startLeading(Map.of(1, 7L, 2, 9L), elected);
         assertThat(liveness.expired(elected)).containsExactly(new Liveness.Expired(1, 7));
     }
 
     @Test
-    void aNewLeaderLetsTheGraceOfAConnectionThatJustClosedPass() {
+    void newLeaderHonorsGracePeriodOfJustClosedConnection() {
         liveness.heard(1, 7, 100, START);
         liveness.closed(1, 100, START + 10 * MS);
         liveness.startLeading(Map.of(1, 7L), START + 11 * MS);
@@ -97,7 +97,7 @@ class LivenessTest {
     }
 
     @Test
-    void aStallOfTheControllerExtendsEverySession() {
+    void controllerStallExtendsEverySession() {
         liveness.heard(1, 7, 100, START);
         liveness.extendAll(1_000 * MS);
         assertThat(liveness.expired(START + 1_299 * MS)).isEmpty();

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 class LogWriterEndTest {
     private static final String LOG = "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog";
 
-    /** Without these, stopping a controller takes a second longer, and nothing else tells. */
+    /** Without these Ratis internals, stopping a controller silently takes a second longer. */
     @Test
-    void ratisHasWhatIsLookedFor() throws Exception {
+    void ratisHasTheMembersAccessedByReflection() throws Exception {
         Class<?> writer = Class.forName(LOG).getDeclaredField("fileLogWorker").getType();
         assertThat(writer.getDeclaredField("running").getType()).isEqualTo(boolean.class);
         assertThat(Arrays.stream(writer.getDeclaredMethods())

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prints the figures of docs/reference/performance.md: {@code java ... MeasureQuorum DIRECTORY TOPICS}, with an
- * empty directory. Not a test: figures depend on the machine.
+ * Prints the figures for docs/reference/performance.md: {@code java ... MeasureQuorum DIRECTORY TOPICS}, with an empty
+ * directory. Not a test, because the figures depend on the machine.
  */
 final class MeasureQuorum {
     private MeasureQuorum() {}
@@ -34,8 +34,7 @@ final class MeasureQuorum {
         say("start to session", began);
         session.unfence().get();
         say("start to serving; epoch after " + epoch, began);
-        System.out.println("CPU of the process until here "
-                + ProcessHandle.current().info().totalCpuDuration().orElseThrow());
+        System.out.println("process CPU time so far " + ProcessHandle.current().info().totalCpuDuration().orElseThrow());
         if (topics == 0) {
             System.exit(0);
         }
@@ -64,7 +63,7 @@ final class MeasureQuorum {
         }
         say(topics + " topics in batches of 1,000", at);
         System.out.println(session.image());
-        System.out.printf("heap a topic, all of the process: %.1f bytes%n", (usedHeap() - before) / (double) topics);
+        System.out.printf("process heap per topic: %.1f bytes%n", (usedHeap() - before) / (double) topics);
         if (args.length > 2) {
             Thread.sleep(Long.parseLong(args[2]));
         }

@@ -26,7 +26,7 @@ class MemberWatchTest {
     Path directory;
 
     @Test
-    void aMemberThatClosedWithoutAWordIsReported() throws Exception {
+    void memberThatClosesSilentlyIsReported() throws Exception {
         QuorumConfig config = QuorumConfig.single(1, "127.0.0.1", 0, directory);
         MetadataStateMachine stateMachine = new MetadataStateMachine(1, TestClusters::unexpected);
         CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -39,16 +39,16 @@ class MemberWatchTest {
                         () -> closed.complete(null))) {
             server.start();
             watch.start();
-            TestQuorum.await("it does not lead", stateMachine::leads);
+            TestQuorum.await("the member is not the leader", stateMachine::leads);
             assertThat(closed).isNotDone();
-            server.getDivision(RaftSetup.GROUP).close(); // as Ratis does after an error of its own
+            server.getDivision(RaftSetup.GROUP).close(); // as Ratis does after an internal error
             closed.get(60, TimeUnit.SECONDS);
         }
     }
 
-    /** A new controller whose leader dies before it has told it that it votes. */
+    /** Simulates a new controller whose leader dies before confirming that it is a voter. */
     @Test
-    void aMemberThatDoesNotVoteIsStartedAgain() throws Exception {
+    void nonVotingMemberIsRestarted() throws Exception {
         Voter self = new Voter(1, 7, "127.0.0.1", TestQuorum.freePort());
         QuorumConfig config = new QuorumConfig(
                 self, List.of(), "127.0.0.1", directory, Duration.ofMillis(100), Duration.ofMillis(200), 50);
@@ -65,8 +65,8 @@ class MemberWatchTest {
             watch.start();
             for (int time = 1; time <= 2; time++) {
                 RaftServer.Division member = server.getDivision(RaftSetup.GROUP);
-                TestQuorum.await("it takes no heartbeat", () -> takesHeartbeat(server));
-                TestQuorum.await("it is not started again", () -> startedSince(member, server));
+                TestQuorum.await("the member accepts no heartbeat", () -> takesHeartbeat(server));
+                TestQuorum.await("the member was not restarted", () -> startedSince(member, server));
             }
             assertThat(failed).isFalse();
         }
@@ -85,11 +85,11 @@ class MemberWatchTest {
             RaftServer.Division now = server.getDivision(RaftSetup.GROUP);
             return now != before && now.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
         } catch (IOException e) {
-            return false; // between the two
+            return false; // between the old member and the new one
         }
     }
 
-    /** As a leader sends it to a voter that has not got the entry that says so. */
+    /** Builds a leader's heartbeat to a voter that lacks the entry that made it one. */
     private static AppendEntriesRequestProto heartbeat(RaftServer server) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(

@@ -12,14 +12,14 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The pure parts of who is a controller. */
+/** Tests the pure logic of quorum membership. */
 class MembershipPlanTest {
     private static final List<ControllerImage> JOINED =
             IntStream.rangeClosed(1, 3).mapToObj(id -> controller(id, 0, true)).toList();
     private static final List<Voter> VOTERS = JOINED.stream().map(Voter::of).toList();
 
     @Test
-    void theFirstLeaderWritesDownWhoIsConfiguredAndMarksWhoIsThere() {
+    void firstLeaderRecordsConfiguredControllersAndMarksJoinedOnes() {
         List<ControllerImage> configured = IntStream.rangeClosed(1, 3)
                 .mapToObj(id -> controller(id, 0, false))
                 .toList();
@@ -30,7 +30,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void nothingIsDoneWhereAllIsWellOrNobodyIsConfigured() {
+    void noStepIfReconciledOrNothingIsConfigured() {
         assertThat(plan(JOINED, VOTERS, 0).nothing()).isTrue();
         assertThat(MembershipPlan.next(List.of(), List.of(), VOTERS, VOTERS, VOTERS.get(0))
                         .nothing())
@@ -39,7 +39,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void anExpectedControllerVotesOnceItClaimedItsPlace() {
+    void expectedControllerBecomesVoterAfterItsClaim() {
         List<ControllerImage> expected = with(controller(4, 9, false));
         assertThat(plan(expected, VOTERS, 0).nothing()).isTrue();
         MembershipPlan plan = plan(with(controller(4, 9, true)), VOTERS, 0);
@@ -47,7 +47,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void whoWasReplacedLeavesFirst() {
+    void replacedControllerLeavesFirst() {
         List<ControllerImage> replaced =
                 List.of(JOINED.get(0), controller(2, 9, true), JOINED.get(2), controller(4, 10, true));
         assertThat(plan(replaced, VOTERS, 0).voters()).extracting(Voter::peerId).containsExactly("1", "3");
@@ -58,14 +58,14 @@ class MembershipPlanTest {
     }
 
     @Test
-    void aLeaderThatIsToLeaveHandsOver() {
+    void leavingLeaderTransfersLeadership() {
         MembershipPlan plan = plan(JOINED.subList(1, 3), VOTERS, 0);
         assertThat(plan.voters()).isEmpty();
         assertThat(plan.handOver()).contains(VOTERS.get(1));
     }
 
     @Test
-    void aBlankControllerNeedsAMajorityOfBlankOnesToBegin() {
+    void formingClusterRequiresMajorityOfBlankControllers() {
         assertThat(decide(OptionalInt.empty())).isEqualTo(BootstrapDecision.Kind.WAIT);
         assertThat(decide(OptionalInt.empty(), blank(2))).isEqualTo(BootstrapDecision.Kind.FORM);
         assertThat(decide(OptionalInt.of(0), blank(2))).isEqualTo(BootstrapDecision.Kind.WAIT);
@@ -74,7 +74,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void aClusterThatExistsDecidesWhoBegins() {
+    void existingClusterDecidesWhichControllersJoin() {
         QuorumStatusResponse member = answer(2, false, "c", 7, JOINED);
         assertThat(decide(OptionalInt.empty(), member)).isEqualTo(BootstrapDecision.Kind.REFUSE);
         assertThat(decide(OptionalInt.of(0), member)).isEqualTo(BootstrapDecision.Kind.JOIN);
@@ -89,7 +89,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void aControllerThatTheRaftGroupHasAlreadyStartsAsOneOfItsVoters() {
+    void controllerAlreadyInRaftGroupStartsAsVoter() {
         List<ControllerImage> expecting = List.of(controller(1, 0, false), JOINED.get(1), JOINED.get(2));
         BootstrapDecision late = BootstrapDecision.decide(
                 1, 3, OptionalInt.empty(), List.of(answer(2, false, "c", 7, expecting, VOTERS)));

@@ -18,7 +18,7 @@ class MetadataFeedTest {
 
     private final MetadataFeed feed = new MetadataFeed();
 
-    /** The next change, of so many records, two versions on. */
+    /** Adds a change with the given number of records, advancing the version by two. */
     private void change(int records) {
         ClusterImage before = feed.image();
         List<MetadataRecord> added =
@@ -33,20 +33,20 @@ class MetadataFeedTest {
     }
 
     @Test
-    void givesWhatLeadsOnInOrder() {
+    void returnsFollowingBatchesInOrder() {
         for (int i = 0; i < 4; i++) {
             change(1);
         }
 
         assertThat(versionsAfter(0, ALL)).contains(List.of(2L, 4L, 6L, 8L));
         assertThat(versionsAfter(4, ALL)).contains(List.of(6L, 8L));
-        assertThat(versionsAfter(4, 1)).as("one at least").contains(List.of(6L));
+        assertThat(versionsAfter(4, 1)).as("at least one batch").contains(List.of(6L));
         assertThat(versionsAfter(8, ALL)).as("nothing newer").isEmpty();
-        assertThat(versionsAfter(3, ALL)).as("no version there was").isEmpty();
+        assertThat(versionsAfter(3, ALL)).as("a version that never existed").isEmpty();
     }
 
     @Test
-    void anAnswerIsBoundedWhateverIsAsked() {
+    void responseSizeIsBoundedRegardlessOfRequest() {
         for (int i = 0; i < 10; i++) {
             change(5_000);
         }
@@ -58,7 +58,7 @@ class MetadataFeedTest {
     }
 
     @Test
-    void forgetsTheOldestButNeverTheNewest() {
+    void evictsOldestButNeverNewest() {
         change(10);
         change(49_990);
         assertThat(versionsAfter(0, ALL)).contains(List.of(2L));
@@ -69,11 +69,11 @@ class MetadataFeedTest {
 
         change(60_000);
         assertThat(versionsAfter(4, ALL)).isEmpty();
-        assertThat(versionsAfter(6, ALL)).as("more than are kept otherwise").contains(List.of(8L));
+        assertThat(versionsAfter(6, ALL)).as("the last batch exceeds the limit").contains(List.of(8L));
     }
 
     @Test
-    void largeRecordsAreDroppedLongBeforeTheirNumberIsReached() {
+    void largeRecordsAreEvictedBySizeBeforeCount() {
         Configs large = Configs.of(Map.of("key", "x".repeat(30_000)));
         for (int i = 0; i < 1_000; i++) {
             ClusterImage before = feed.image();
@@ -86,7 +86,7 @@ class MetadataFeedTest {
     }
 
     @Test
-    void aReplacedImageLeadsOnFromNothing() {
+    void replacingImageDiscardsRecords() {
         change(1);
         feed.replace(feed.image().apply(20, List.of()));
 

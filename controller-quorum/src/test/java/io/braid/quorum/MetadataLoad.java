@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Makes topics, configures and deletes them, one after the other, until it is closed; a thread of its own. */
+/** Creates, configures and deletes topics in sequence on a dedicated thread, until it is closed. */
 final class MetadataLoad implements AutoCloseable {
     private final BrokerSession broker;
     private final AtomicInteger rounds = new AtomicInteger();
     private volatile boolean closed;
     private volatile Throwable failure;
 
-    /** Begins at once. */
+    /** Starts the load immediately. */
     MetadataLoad(BrokerSession broker) {
         this.broker = broker;
         Thread thread = new Thread(this::run, "metadata-load");
@@ -25,10 +25,10 @@ final class MetadataLoad implements AutoCloseable {
         thread.start();
     }
 
-    /** Waits until so many more topics were made and done with. */
+    /** Waits until the given number of additional rounds has completed. */
     void awaitRounds(int more) {
         int enough = rounds.get() + more;
-        TestQuorum.await("metadata does not change any more", () -> {
+        TestQuorum.await("the metadata has stopped changing", () -> {
             if (failure != null) {
                 throw new AssertionError("a change failed", failure);
             }
@@ -51,21 +51,24 @@ final class MetadataLoad implements AutoCloseable {
         }
     }
 
-    /** Nothing may be lost or done twice: each answer is the one and only right one. */
+    /** Checks that no command is lost or applied twice: each result must be the only correct one. */
     private void change(String name) {
-        TestQuorum.await("no broker takes the topic", () -> refusals(TestClusters.topic(name, 1))
+        TestQuorum.await("no broker is available for the topic", () -> refusals(TestClusters.topic(name, 1))
                 .isEmpty());
         refusals(new Command.AlterConfigs(
                 List.of(new ConfigChange(
                         (byte) 2, name, false, List.of(ConfigChange.Operation.set("retention.ms", "1000")))),
                 false));
         TestQuorum.await(
-                "the topic is not known", () -> broker.image().topic(name).isPresent());
+                "the topic is not in the image", () -> broker.image().topic(name).isPresent());
         TopicImage topic = broker.image().topic(name).orElseThrow();
         refusals(new Command.DeleteTopics(List.of(new Command.TopicRef(name, topic.id()))));
     }
 
-    /** Empty when it was done; else that the only broker is fenced, as it may be for a moment when the lead changes. */
+    /**
+     * Returns an empty list on success, or the errors caused by the only broker being fenced, as it may be briefly
+     * during a failover.
+     */
     private List<Errors> refusals(Command command) {
         CommandResult result = broker.submit(command).join();
         List<Errors> refusals = Stream.concat(
@@ -78,7 +81,7 @@ final class MetadataLoad implements AutoCloseable {
         return refusals;
     }
 
-    /** Ends after the change that is under way, or when the session is closed. */
+    /** Stops after the change in progress, or when the session closes. */
     @Override
     public void close() {
         closed = true;

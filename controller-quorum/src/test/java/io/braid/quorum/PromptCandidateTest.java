@@ -15,15 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class PromptCandidateTest {
-    /** Far longer than it takes to elect somebody. */
+    /** Far longer than an election takes. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(10);
 
     @TempDir
     Path directory;
 
-    /** Only one of them can be elected, and it had stood for election before the other came. */
+    /** Only one controller can win, and it ran for election before the other started. */
     @Test
-    void whoHasTheLongerLogStandsAsSoonAsAnotherAsksForVotes() throws Exception {
+    void memberWithLongerLogStartsElectionOnVoteRequest() throws Exception {
         try (TestQuorum quorum = new TestQuorum(directory, 3).startAll()) {
             int ahead = quorum.leaderId();
             List<Integer> others =

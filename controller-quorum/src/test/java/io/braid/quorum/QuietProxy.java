@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stands between a server on loopback and its clients, and plays a host that lost power and came back: connections carry
- * nothing any more and do not end, while new ones work. Or it plays a slow link to a server. Thread-safe.
+ * A loopback proxy that simulates a host that lost power and came back: existing connections stay open but carry
+ * nothing, while new ones work. It can also simulate a slow link. Thread-safe.
  */
 final class QuietProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
@@ -21,7 +21,11 @@ final class QuietProxy implements AutoCloseable {
     private final AtomicLong toServer = new AtomicLong();
     private volatile long bytesPerSecond = Long.MAX_VALUE;
 
-    /** @param target port of the server, which need not run yet */
+    /**
+     * Starts the proxy.
+     *
+     * @param target the server's port; the server need not be running yet
+     */
     QuietProxy(int target) throws IOException {
         this.target = target;
         thread(this::accept);
@@ -31,27 +35,27 @@ final class QuietProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** From now on the connections that there are carry nothing. */
+    /** Drops all further traffic on the existing connections. */
     void silence() {
         links.forEach(link -> link.silent = true);
     }
 
-    /** From now on the connections that there are carry nothing to the clients. */
+    /** Drops all further traffic to clients on the existing connections. */
     void silenceAnswers() {
         links.forEach(link -> link.answersSilent = true);
     }
 
-    /** Ends the connections that there are, on both sides. */
+    /** Closes the existing connections on both sides. */
     void cut() {
         links.forEach(Link::end);
     }
 
-    /** From now on all connections together carry no more than this to the server. */
+    /** Limits the total bytes per second sent to the server. */
     void slowDown(long bytes) {
         bytesPerSecond = bytes;
     }
 
-    /** Bytes that the server was sent. */
+    /** Returns the bytes sent to the server. */
     long toServer() {
         return toServer.get();
     }
@@ -64,7 +68,7 @@ final class QuietProxy implements AutoCloseable {
         }
     }
 
-    /** Connections that no side has ended. */
+    /** Returns the number of connections that neither side has closed. */
     int open() {
         return links.size();
     }
@@ -133,7 +137,7 @@ final class QuietProxy implements AutoCloseable {
                 // ended
             }
             if (silent) {
-                links.remove(this); // the other side does not hear of it
+                links.remove(this); // the other side is not notified
             } else {
                 end();
             }

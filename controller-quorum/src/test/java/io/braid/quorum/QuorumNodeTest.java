@@ -42,12 +42,12 @@ class QuorumNodeTest {
     }
 
     @Test
-    void filesThatRatisEmptiedOnAFullDiskAreMadeAnew() throws Exception {
+    void filesEmptiedByRatisOnFullDiskAreRestored() throws Exception {
         ClusterImage before;
         int term;
         try (QuorumNode node = start(5_000)) {
             TestClusters.createWithOneBroker(node);
-            TestQuorum.await("nothing is noted", () -> Files.exists(directory.resolve(RaftStateNote.FILE)));
+            TestQuorum.await("the backup file does not exist", () -> Files.exists(directory.resolve(RaftStateNote.FILE)));
             before = node.image();
             term = node.info().leaderEpoch();
         }
@@ -65,7 +65,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void aFirstStartThatWasCutShortIsBegunAgain() throws Exception {
+    void interruptedFirstStartIsRetried() throws Exception {
         Path group = directory.resolve(RaftSetup.GROUP.getUuid().toString());
         Files.createDirectories(group.resolve("sm"));
         Files.createDirectories(group.resolve("current"));
@@ -99,7 +99,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void aCommandSentTwiceIsAppliedOnceAlsoAfterARestart() throws Exception {
+    void duplicateCommandIsAppliedOnceEvenAfterRestart() throws Exception {
         Uuid client = Uuid.randomUuid();
         Command.AllocateProducerIds command;
         CommandResult first;
@@ -149,7 +149,7 @@ class QuorumNodeTest {
     }
 
     @Test
-    void anOversizeCommandIsRefusedAndTheLeaderStays() throws Exception {
+    void oversizedCommandIsRejectedWithoutLeaderChange() throws Exception {
         try (QuorumNode node = start(5_000)) {
             TestClusters.createWithOneBroker(node);
             CommandResult result =

@@ -17,7 +17,7 @@ class RaftCertificatesTest {
     private long seconds = 1_000_000;
 
     @Test
-    void aCertificateThatDoesNotFitTheKeyLeavesTheFormerInPlace() throws Exception {
+    void certificateThatDoesNotMatchKeyIsIgnored() throws Exception {
         TlsFiles first = TestCertificates.make(directory, "first");
         TlsFiles second = TestCertificates.make(directory, "second");
         TlsFiles used = new TlsFiles(directory.resolve("key"), directory.resolve("certificate"), first.authority());

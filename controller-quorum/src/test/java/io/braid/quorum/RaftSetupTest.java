@@ -11,7 +11,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 
-/** Settings whose effect takes minutes to see. */
+/** Checks settings whose effects would take minutes to observe. */
 class RaftSetupTest {
     private static final TimeDuration A_DAY = TimeDuration.valueOf(1, TimeUnit.DAYS);
 
@@ -22,13 +22,13 @@ class RaftSetupTest {
             RaftSetup.properties(QuorumConfig.of(SELF, List.of(SELF), Path.of("d")));
 
     @Test
-    void aProcessThatStoodStillForLongGoesOn() {
+    void processSurvivesLongStall() {
         assertThat(RaftServerConfigKeys.closeThreshold(SEVERAL)).isGreaterThan(A_DAY);
         assertThat(RaftServerConfigKeys.closeThreshold(ALONE)).isGreaterThan(A_DAY);
     }
 
     @Test
-    void aLeaderThatLostItsMajorityMayStandAgainAtTheNextElection() {
+    void leaderThatLostMajorityCanRunInNextElection() {
         assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(SEVERAL))
                 .isEqualTo(RaftServerConfigKeys.Rpc.timeoutMin(SEVERAL));
     }
@@ -40,7 +40,7 @@ class RaftSetupTest {
     }
 
     @Test
-    void aVoterIsTriedAgainSoonHoweverLongItWasAway() {
+    void voterIsRetriedPromptlyAfterAnyOutage() {
         RetryPolicy policy = RetryPolicy.parse(RaftServerConfigKeys.Log.Appender.retryPolicy(SEVERAL), "retries");
         for (int failures : new int[] {20, 1_100, 1_000_000_000}) {
             assertThat(policy.handleAttemptFailure(() -> failures).getSleepTime())

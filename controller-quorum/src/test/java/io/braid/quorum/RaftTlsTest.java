@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class RaftTlsTest {
-    /** What a client of gRPC begins with. */
+    /** The connection preface of a gRPC client. */
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     @TempDir
     Path directory;
 
     @Test
-    void votersOfOneAuthorityFormAQuorumAndStrangersAreTurnedAway() throws Exception {
+    void votersOfOneCaFormQuorumAndOtherPeersAreRejected() throws Exception {
         TlsFiles files = TestCertificates.make(directory, "controllers");
         try (TestQuorum quorum = new TestQuorum(directory, 3).withTls(files).startAll()) {
             TestClusters.createWithOneBroker(quorum.leader().node());
@@ -47,7 +47,7 @@ class RaftTlsTest {
                                 }
                             }
                         })
-                        .as("an alert, or the end of the connection, whichever is seen first")
+                        .as("a TLS alert or a closed connection, whichever comes first")
                         .isInstanceOf(IOException.class)
                         .isNotInstanceOf(SocketTimeoutException.class);
             }
@@ -60,7 +60,7 @@ class RaftTlsTest {
         }
     }
 
-    /** A client that believes every server and has nothing to show. */
+    /** Returns a client context that trusts every server and has no certificate. */
     private static SSLContext withoutCertificate() throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(

@@ -38,7 +38,7 @@ class SeveralVotersTest {
     }
 
     @Test
-    void fiveVotersFormOneClusterAndLoseTwo() throws Exception {
+    void fiveVotersFormOneClusterAndSurviveLossOfTwo() throws Exception {
         quorum = new TestQuorum(directory, 5).startAll();
         assertThat(quorum.all()).extracting(c -> c.node().image().clusterId()).containsOnly("test");
         TestQuorum.await(
@@ -62,7 +62,7 @@ class SeveralVotersTest {
         quorum.stop(first);
         quorum.stop(quorum.followerId());
         QuorumNode left = quorum.get(leader).node();
-        TestQuorum.await("it still leads", () -> !left.leads());
+        TestQuorum.await("the controller is still the leader", () -> !left.leads());
         CommandResult refused = left.submit(TestClusters.topic("refused", 1)).get(60, TimeUnit.SECONDS);
         assertThat(refused.error()).isEqualTo(Errors.NOT_CONTROLLER);
         assertThat(left.image().broker(1)).isPresent();
@@ -71,7 +71,7 @@ class SeveralVotersTest {
     }
 
     @Test
-    void aFollowerFarBehindInstallsASnapshotAndGoesOn() throws Exception {
+    void followerFarBehindInstallsSnapshotAndContinues() throws Exception {
         quorum = new TestQuorum(directory, 3).snapshotEvery(50).startAll();
         TestClusters.createWithOneBroker(quorum.leader().node());
         int behind = quorum.followerId();
@@ -83,16 +83,16 @@ class SeveralVotersTest {
             }
         });
         QuorumNode back = quorum.start(behind).node();
-        // The controllers change things by themselves too, so that the leader's image may grow meanwhile.
-        TestQuorum.await("it stays behind", () -> back.image()
+        // The controllers also make changes of their own, so the leader's image may advance meanwhile.
+        TestQuorum.await("the follower does not catch up", () -> back.image()
                 .equals(quorum.leader().node().image()));
         quorum.createTopics(made.get(), 1);
         int all = made.get() + 1;
-        TestQuorum.await("it stopped", () -> back.image().topicCount() == all);
+        TestQuorum.await("the follower stopped replicating", () -> back.image().topicCount() == all);
 
         quorum.stop(behind);
         QuorumNode again = quorum.start(behind).node();
-        TestQuorum.await("it did not start again", () -> again.image().topicCount() == all);
+        TestQuorum.await("the follower did not restart", () -> again.image().topicCount() == all);
     }
 
     @Test
@@ -113,16 +113,16 @@ class SeveralVotersTest {
         assertThat(added.error()).isEqualTo(Errors.NONE);
         assertThat(added.generation()).isPositive();
         QuorumNode node = quorum.start(4, known).node();
-        TestQuorum.await("it does not vote", () -> node.voters().size() == 4);
+        TestQuorum.await("the new controller is not a voter", () -> node.voters().size() == 4);
         TestQuorum.await(
-                "the broker does not know it",
+                "the broker does not know the new controller",
                 () -> broker.image().controller(4).isPresent());
 
         int gone = quorum.leaderId();
         assertThat(quorum.ask(AlterQuorumRequest.remove(gone), AlterQuorumResponse.class)
                         .error())
                 .isEqualTo(Errors.NONE);
-        TestQuorum.await("it still votes", () -> quorum.all().stream()
+        TestQuorum.await("the removed controller is still a voter", () -> quorum.all().stream()
                 .filter(c -> c.node().self().nodeId() != gone)
                 .allMatch(c -> c.node().voters().size() == 3));
         quorum.stop(gone);
@@ -155,7 +155,7 @@ class SeveralVotersTest {
         assertThatThrownBy(() -> quorum.start(lost))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("braid quorum replace " + lost);
-        TestQuorum.await("it cannot be replaced", () -> {
+        TestQuorum.await("the controller cannot be replaced", () -> {
             try {
                 return quorum.ask(AlterQuorumRequest.replace(lost), AlterQuorumResponse.class)
                                 .error()
@@ -166,11 +166,11 @@ class SeveralVotersTest {
         });
         QuorumNode node = quorum.start(lost).node();
         TestQuorum.await(
-                "it does not vote",
+                "the replacement is not a voter",
                 () -> quorum.leader().node().voters().size() == 3
                         && quorum.leader().node().voters().contains(node.self()));
-        TestQuorum.await("it does not know that it votes", () -> node.voters().contains(node.self()));
-        TestQuorum.await("it has no image", () -> node.image().broker(1).isPresent());
+        TestQuorum.await("the replacement does not know that it is a voter", () -> node.voters().contains(node.self()));
+        TestQuorum.await("the replacement has no image", () -> node.image().broker(1).isPresent());
         assertThat(node.self().generation()).isPositive();
 
         int other = quorum.all().stream()
@@ -181,9 +181,8 @@ class SeveralVotersTest {
         quorum.stop(lost);
         quorum.start(lost);
         quorum.stop(other);
-        // Whether the topic can be made depends on the broker, which nobody plays here; that it is decided takes a
-        // majority.
-        TestQuorum.await("nothing is decided", () -> quorum.leader()
+        // No broker runs here, so the topic may be rejected, but any decision requires a majority.
+        TestQuorum.await("the command is not decided", () -> quorum.leader()
                 .node()
                 .submit(TestClusters.topics(0, 1, 12))
                 .join()
@@ -192,7 +191,7 @@ class SeveralVotersTest {
     }
 
     @Test
-    void aControllerThatComesLateToANewClusterIsTakenIn() throws Exception {
+    void lateControllerJoinsNewCluster() throws Exception {
         quorum = new TestQuorum(directory, 3);
         Thread first = new Thread(() -> {
             try {
@@ -211,12 +210,12 @@ class SeveralVotersTest {
                 .isFalse();
         QuorumNode third = quorum.start(3).node();
         TestQuorum.await(
-                "it is not taken in",
+                "the late controller has not joined",
                 () -> third.image().controllers().stream()
                                 .filter(ControllerImage::joined)
                                 .count()
                         == 3);
-        TestQuorum.await("the leader does not hear from it", () -> {
+        TestQuorum.await("the leader gets no response from the late controller", () -> {
             List<QuorumInfo.VoterInfo> voters = status().voters();
             return voters.size() == 3 && voters.stream().allMatch(voter -> voter.logEndIndex() > 0);
         });
@@ -233,18 +232,18 @@ class SeveralVotersTest {
     }
 
     @Test
-    void oneControllerAloneDoesNotBegin() throws Exception {
+    void singleControllerOfThreeDoesNotFormCluster() throws Exception {
         quorum = new TestQuorum(directory, 3).patientFor(Duration.ofSeconds(1));
         assertThatThrownBy(() -> quorum.start(1))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("0 of the 2 other controllers answer");
+                .hasMessageContaining("0 of the 2 other controllers responded");
     }
 
     @Test
     void oneNetworkedVoterGrowsToTwo() throws Exception {
         quorum = new TestQuorum(directory, 1).startAll();
         TestQuorum.await(
-                "not written down",
+                "the controller is not recorded",
                 () -> quorum.leader().node().image().controllers().size() == 1);
         ControllerImage second = TestQuorum.address(2);
         assertThat(quorum.ask(
@@ -254,8 +253,8 @@ class SeveralVotersTest {
                 .isEqualTo(Errors.NONE);
         List<ControllerImage> both = List.of(quorum.configured().get(0), second);
         QuorumNode node = quorum.start(2, both).node();
-        TestQuorum.await("it does not vote", () -> node.voters().size() == 2);
+        TestQuorum.await("the new controller is not a voter", () -> node.voters().size() == 2);
         TestClusters.createWithOneBroker(quorum.leader().node());
-        TestQuorum.await("it has no image", () -> node.image().broker(1).isPresent());
+        TestQuorum.await("the new controller has no image", () -> node.image().broker(1).isPresent());
     }
 }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Hosts that lost power and came back: nobody ended the connections with them, and nothing comes through those any more. And one
- * behind a slow link.
+ * Tests hosts that lost power and came back, whose old connections stay open but carry nothing, and a host behind a
+ * slow link.
  */
 @Timeout(240)
 class SilentHostsTest {
@@ -56,7 +56,7 @@ class SilentHostsTest {
     }
 
     @Test
-    void aSilentControllerIsConnectedAnew() throws Exception {
+    void channelReconnectsToSilentController() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         toClose.add(() -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
         TestQuorum quorum = opened(new TestQuorum(directory, 1)).startAll();
@@ -66,7 +66,7 @@ class SilentHostsTest {
         proxy.silence();
         assertThatThrownBy(() -> status(channel, 100)).hasMessageContaining("not answered within");
         assertThat(status(channel, 60_000)).isInstanceOf(QuorumStatusResponse.class);
-        TestQuorum.await("the silent connection stays", () -> proxy.open() == 1);
+        TestQuorum.await("the silent connection is still open", () -> proxy.open() == 1);
     }
 
     private static ApiMessage status(ControllerChannel channel, long timeoutMs) throws Exception {
@@ -75,7 +75,7 @@ class SilentHostsTest {
     }
 
     @Test
-    void silentVotersAreConnectedAnew() throws Exception {
+    void silentVotersAreReconnected() throws Exception {
         startAll();
         QuorumNode leader = leader(nodes);
 
@@ -83,18 +83,18 @@ class SilentHostsTest {
         proxies.get(follower).silence();
         createTopic(nodes, "first");
         TestQuorum.await(
-                "the follower stays out",
+                "the follower does not catch up",
                 () -> nodes.get(follower).image().topic("first").isPresent());
 
         proxies.forEach(QuietProxy::silence);
         createTopic(nodes, "second");
-        TestQuorum.await("a voter stays out", () -> nodes.stream()
+        TestQuorum.await("a voter does not catch up", () -> nodes.stream()
                 .allMatch(node -> node.image().topic("second").isPresent()));
     }
 
-    /** Nothing else is written to the log that could say what the followers have. */
+    /** No later entry is written that could reveal what the followers have. */
     @Test
-    void anEntryWhoseAnswersWereLostIsAgreedOn() throws Exception {
+    void entryWhoseResponsesWereLostIsCommitted() throws Exception {
         startAll();
         QuorumNode leader = leader(nodes);
         List<QuorumNode> followers =
@@ -108,7 +108,7 @@ class SilentHostsTest {
         assertThat(created).isNotDone();
         proxies.forEach(QuietProxy::cut);
 
-        TestQuorum.await("the entry is not agreed on", () -> nodes.stream()
+        TestQuorum.await("the entry is not committed", () -> nodes.stream()
                 .allMatch(node -> node.image().topic("first").isPresent()));
     }
 
@@ -120,18 +120,20 @@ class SilentHostsTest {
                 .logEndIndex();
     }
 
-    /** A chunk of a snapshot has 24 s. Were it as large as the snapshot, this one would begin again and again. */
+    /**
+     * A snapshot chunk times out after 24 s. If the snapshot were a single chunk, this transfer would restart forever.
+     */
     @Test
-    void aSnapshotGetsThroughASlowLink() throws Exception {
+    void snapshotTransfersOverSlowLink() throws Exception {
         startAll();
         int behind = leader(nodes) == nodes.get(0) ? 1 : 0;
         nodes.get(behind).close();
         List<QuorumNode> others = new ArrayList<>(nodes);
         others.remove(behind);
         int topics = 0;
-        for (QuorumNode each : List.of(others.get(0), others.get(1), others.get(0))) { // logs lose whole segments only
+        for (QuorumNode each : List.of(others.get(0), others.get(1), others.get(0))) { // only entire segments are purged
             TestQuorum.await(
-                    "it does not lead",
+                    "the node is not the leader",
                     () -> each.leads() || leader(others).handOver(each.self()).join());
             for (int i = 0; i < 2 * SNAPSHOT_ENTRIES; i++) {
                 topics += 100;
@@ -145,7 +147,7 @@ class SilentHostsTest {
         QuorumNode back = opened(start(behind + 1));
         nodes.set(behind, back);
         TestQuorum.await(
-                "it stays behind", Duration.ofSeconds(150), () -> back.image().version() >= version);
+                "the follower does not catch up", Duration.ofSeconds(150), () -> back.image().version() >= version);
         long snapshot = Files.size(snapshots(behind + 1).get(0));
         assertThat(snapshot).isGreaterThan(25 * SLOW_BYTES_PER_SECOND);
         assertThat(link.toServer() - before).isBetween(snapshot, snapshot * 3 / 2);
@@ -200,7 +202,7 @@ class SilentHostsTest {
     }
 
     private static void create(List<QuorumNode> nodes, Command.CreateTopics topics) {
-        TestQuorum.await("no topic can be made", () -> {
+        TestQuorum.await("topic creation still fails", () -> {
             CommandResult result = leader(nodes).submit(topics).join();
             return result.ok()
                     && result.items().stream()

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A metadata snapshot as the releases with metadata.version 2 wrote it: four brokers, one of them fenced and one cordoned, a shard
- * on its way, a topic that grew, a compacted one, configs, a pool with unclean election. The file is never made anew: a test that it
- * breaks shows that a controller could not start after an upgrade.
+ * Reads a metadata snapshot written by the releases with metadata.version 2: four brokers, one fenced and one cordoned,
+ * a moving shard, a topic with added partitions, a compacted topic, configs, and a pool with unclean elections. Never
+ * regenerate the file: a failure here means that a controller could not start after an upgrade.
  */
 class SnapshotGoldenTest {
     @TempDir
@@ -49,7 +49,7 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void theClusterIsThere() {
+    void readsCluster() {
         assertThat(image.version()).isEqualTo(19);
         assertThat(image.clusterId()).isEqualTo("the-cluster");
         assertThat(image.metadataVersion()).isEqualTo((short) 2);
@@ -60,7 +60,7 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void theBrokersAreThere() {
+    void readsBrokers() {
         assertThat(image.brokers()).extracting(BrokerImage::id).containsExactlyInAnyOrder(1, 2, 3, 4);
         assertThat(image.brokers())
                 .filteredOn(BrokerImage::fenced)
@@ -77,7 +77,7 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void theShardsAreThere() {
+    void readsShards() {
         assertThat(image.pools())
                 .extracting(PoolImage::shardCount, PoolImage::replicationFactor, PoolImage::uncleanElection)
                 .containsExactly(tuple(3, 3, true), tuple(2, 2, false));
@@ -88,7 +88,7 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void theTopicsAreThere() {
+    void readsTopics() {
         TopicImage orders = image.topic("orders").orElseThrow();
         assertThat(orders.id()).isEqualTo(new Uuid(7, 7));
         assertThat(orders.partitionCount()).isEqualTo(70_001);
@@ -100,7 +100,7 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void aCommandThatWasAnsweredBeforeIsAnsweredTheSame() {
+    void duplicateCommandGetsStoredResult() {
         Proposal last =
                 new Proposal(new RequestId(new Uuid(0, 1), 19, 17), new Command.AlterPool(0, 0, Optional.of(true)));
 
@@ -113,7 +113,7 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void whatIsWrittenNowReadsTheSame() throws IOException {
+    void rewrittenSnapshotReadsTheSame() throws IOException {
         Path now = directory.resolve("now");
         SnapshotFiles.write(state, now);
 

@@ -18,7 +18,7 @@ class SnapshotStorageTest {
     Path directory;
 
     @Test
-    void aSnapshotThatIsFinishedAfterANewerOneWasInstalledIsNotReported() throws Exception {
+    void snapshotFinishedAfterNewerOneWasInstalledIsNotReported() throws Exception {
         SnapshotStorage snapshots = new SnapshotStorage(1);
         try (RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(directory.resolve("raft").toFile())

@@ -8,13 +8,13 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
-/** Self-signed certificates for loopback, made by the JDK's keytool: each is its own authority. */
+/** Self-signed loopback certificates from the JDK's keytool. Each is its own CA. */
 final class TestCertificates {
     private static final char[] PASSWORD = "password".toCharArray();
 
     private TestCertificates() {}
 
-    /** Makes key and certificate in a directory. */
+    /** Creates a key and a certificate in a directory. */
     static TlsFiles make(Path directory, String name) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(

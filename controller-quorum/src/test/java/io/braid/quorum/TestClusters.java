@@ -16,11 +16,11 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.LoggerFactory;
 
-/** What the tests of a quorum begin with. */
+/** Fixtures for quorum tests. */
 final class TestClusters {
     private TestClusters() {}
 
-    /** For nodes that must not fail: what they report shows in the test's output, and their futures stay open. */
+    /** A fatal listener for nodes that must not fail. It prints the failure, and their futures stay incomplete. */
     static void unexpected(String reason, Throwable cause) {
         LoggerFactory.getLogger(TestClusters.class).error("unexpected: {}", reason, cause);
     }

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Real controllers on loopback, each with a directory of its own. Owned by the test's thread. */
+/** Real controllers on loopback, each with a separate directory. Owned by the test thread. */
 final class TestQuorum implements AutoCloseable {
     /** The controllers' num.partitions is 5. */
     static final NewTopicDefaults NEW_TOPICS = new NewTopicDefaults(5, NewTopic.DEFAULT_COUNT);
@@ -53,7 +53,11 @@ final class TestQuorum implements AutoCloseable {
     private Duration bootstrapTimeout = Duration.ofSeconds(60);
     private final Queue<String> failed = new ConcurrentLinkedQueue<>();
 
-    /** @param first how many controllers there are at first, with the ids 1, 2, ... */
+    /**
+     * Prepares a quorum.
+     *
+     * @param first the initial number of controllers, with ids starting at 1
+     */
     TestQuorum(Path directory, int first) throws Exception {
         this.directory = directory;
         for (int id = 1; id <= first; id++) {
@@ -70,13 +74,13 @@ final class TestQuorum implements AutoCloseable {
         return this;
     }
 
-    /** The shortest; of those that are started from now on. */
+    /** Sets the minimum election timeout for controllers that start from now on. */
     TestQuorum electionsAfter(Duration timeout) {
         electionTimeout = timeout;
         return this;
     }
 
-    /** How long a controller with an empty directory waits for the others. */
+    /** Sets how long a controller with an empty directory waits for the others. */
     TestQuorum patientFor(Duration timeout) {
         bootstrapTimeout = timeout;
         return this;
@@ -87,7 +91,7 @@ final class TestQuorum implements AutoCloseable {
         return this;
     }
 
-    /** Starts all of the first at once, and waits until there is a cluster. */
+    /** Starts all initial controllers concurrently, and waits until the cluster exists. */
     TestQuorum startAll() throws Exception {
         List<CompletableFuture<Void>> starts = new ArrayList<>();
         for (ControllerImage controller : configured) {
@@ -159,14 +163,14 @@ final class TestQuorum implements AutoCloseable {
         running.remove(id).close();
     }
 
-    /** Stops it as the others see one that is killed: it hands over nothing. */
+    /** Stops a controller as if it were killed, without a leadership transfer. */
     void kill(int id) {
         QuorumController killed = running.remove(id);
         killed.node().close();
         killed.close();
     }
 
-    /** Stops it if it runs, and takes its disk away. */
+    /** Stops a controller if it is running, and deletes its data. */
     void wipe(int id) throws IOException {
         if (running.containsKey(id)) {
             kill(id);
@@ -179,9 +183,10 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /**
-     * Has logs purged: whoever comes new needs a snapshot then. Logs lose whole segments only, and each leader begins one.
+     * Forces log purges, so that a new controller needs a snapshot. Only entire segments are purged, and each leader
+     * starts a new one.
      *
-     * @param changes makes so many changes as are worth a snapshot
+     * @param changes makes enough changes to trigger a snapshot
      */
     void purgeLogs(Runnable changes) {
         while (running.keySet().stream().anyMatch(this::hasFirstSegment)) {
@@ -208,7 +213,7 @@ final class TestQuorum implements AutoCloseable {
         return running.get(id);
     }
 
-    /** What controllers said that could not go on; their nodes would have ended. */
+    /** Returns the fatal errors that controllers reported, which would have stopped their nodes. */
     List<String> failed() {
         return List.copyOf(failed);
     }
@@ -235,10 +240,10 @@ final class TestQuorum implements AutoCloseable {
         return running.keySet().stream().filter(id -> id != leader).findFirst().orElseThrow();
     }
 
-    /** Another of those that run leads. */
+    /** Transfers leadership to another running controller. */
     void handOver() {
         int was = leaderId();
-        await("nobody else leads", () -> {
+        await("leadership has not moved", () -> {
             int now = leaderId();
             return now != was
                     || get(now).node().handOver(get(followerId()).node().self()).join();
@@ -249,9 +254,9 @@ final class TestQuorum implements AutoCloseable {
         return leader().node().submit(command).get(60, TimeUnit.SECONDS);
     }
 
-    /** Makes topics of one partition under whoever leads; the lead may be lost on the way. */
+    /** Creates single-partition topics on the current leader, retrying across leader changes. */
     void createTopics(int from, int count) {
-        await("no topics can be made", () -> {
+        await("topic creation still fails", () -> {
             CommandResult result =
                     leader().node().submit(TestClusters.topics(from, count, 12)).join();
             return result.ok()
@@ -266,7 +271,7 @@ final class TestQuorum implements AutoCloseable {
         return channel;
     }
 
-    /** Asks the leading controller over its listener. */
+    /** Sends a request to the active controller's listener. */
     <T extends ApiMessage> T ask(ApiMessage request, Class<T> answer) throws Exception {
         QuorumController leader = leader();
         ControllerImage at =
@@ -274,12 +279,16 @@ final class TestQuorum implements AutoCloseable {
         return answer.cast(channel(at).send(request, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS));
     }
 
-    /** A broker that knows the first controllers, and is told of others. */
+    /** Starts a broker session that knows the initial controllers and discovers the others. */
     BrokerSession session(int brokerId) {
         return session(brokerId, Duration.ofSeconds(60));
     }
 
-    /** @param commandTimeout after which its commands fail that no controller answers */
+    /**
+     * Starts a broker session.
+     *
+     * @param commandTimeout the time after which a command without a response fails
+     */
     BrokerSession session(int brokerId, Duration commandTimeout) {
         SessionConfig defaults = SessionConfig.of(TestClusters.registration(brokerId));
         List<ControllerChannel> channels = new ArrayList<>();
@@ -320,14 +329,14 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /**
-     * A free port that the system gives to nobody else for a minute, neither to a server that takes any nor to a connection: one of
-     * its own has just ended (TIME_WAIT). A server that names it gets it.
+     * Returns a port in TIME_WAIT. For a minute, the system will not assign it as an ephemeral port, but a server can
+     * bind it explicitly.
      */
     static int freePort() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket client = new Socket(loopback, server.getLocalPort())) {
-            server.accept().close(); // before the client: the side that ends first is the one that remembers
+            server.accept().close(); // close before the client: the side that closes first enters TIME_WAIT
             return client.getPort();
         }
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same code as a quorum of one, over gRPC. */
+/** Runs the same code as a quorum of one, over gRPC. */
 @Timeout(180)
 class ThreeVotersTest {
     @TempDir
@@ -30,7 +30,7 @@ class ThreeVotersTest {
     }
 
     @Test
-    void theLeadersImageReachesTheOthers() throws Exception {
+    void leaderImageIsReplicatedToFollowers() throws Exception {
         List<Voter> voters = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             voters.add(new Voter(id, 0, "127.0.0.1", TestQuorum.freePort()));

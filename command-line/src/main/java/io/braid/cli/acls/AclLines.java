@@ -10,9 +10,9 @@ import java.util.Map;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 
-/** Prints ACLs, one a line. */
+/** Prints ACLs, one per line. */
 final class AclLines {
-    /** Also that of a broker's pages. */
+    /** The output order, which is also the order of a broker's pages. */
     static final Comparator<AclBinding> ORDER = Comparator.comparing(
                     (AclBinding acl) -> acl.entry().principal())
             .thenComparing(acl -> acl.pattern().resourceType())
@@ -24,7 +24,7 @@ final class AclLines {
 
     private AclLines() {}
 
-    /** Those of a principal stand together. */
+    /** Prints the ACLs grouped by principal. */
     static void print(Console console, boolean json, Collection<AclBinding> acls) {
         acls.stream().sorted(ORDER).forEach(acl -> print(console, json, acl));
     }

@@ -9,31 +9,31 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Option;
 
-/** The resources that a command on ACLs is about. */
+/** The options that select the resources of an ACL command. */
 final class AclResources {
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "All topics, groups and transactional ids whose names begin so.")
+            description = "All topics, groups and transactional ids with this prefix.")
     private List<String> prefixes = new ArrayList<>();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "A topic; NAME* stands for all names that begin so, * for all topics.")
+            description = "A topic. Use NAME* for a prefix, or * for all topics.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--group", paramLabel = "NAME", description = "A group, as with --topic.")
+    @Option(names = "--group", paramLabel = "NAME", description = "A group, with wildcards as in --topic.")
     private List<String> groups = new ArrayList<>();
 
-    @Option(names = "--transactional-id", paramLabel = "NAME", description = "A transactional id, as with --topic.")
+    @Option(names = "--transactional-id", paramLabel = "NAME", description = "A transactional id, with wildcards as in --topic.")
     private List<String> transactionalIds = new ArrayList<>();
 
-    @Option(names = "--cluster", description = "The cluster as a whole.")
+    @Option(names = "--cluster", description = "The cluster resource.")
     private boolean cluster;
 
-    /** Empty when none is named. */
+    /** Returns the selected resource patterns, which may be none. */
     List<ResourcePattern> patterns() {
         List<ResourcePattern> patterns = new ArrayList<>();
         for (String prefix : prefixes) {
@@ -52,7 +52,7 @@ final class AclResources {
 
     private static ResourcePattern pattern(ResourceType type, String name) {
         if (name.isEmpty()) {
-            throw CliException.usage("a name is empty");
+            throw CliException.usage("a resource name must not be empty");
         }
         return name.length() > 1 && name.endsWith("*")
                 ? new ResourcePattern(type, name.substring(0, name.length() - 1), PatternType.PREFIXED)

@@ -9,25 +9,24 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import picocli.CommandLine.Option;
 
-/** The operations that a command on ACLs is about. */
+/** The options that select the operations of an ACL command. */
 final class AclRights {
 
     @Option(
             names = "--allow",
             paramLabel = "OPERATION",
             split = ",",
-            description = "Operations that are allowed, with commas: read, write, create, describe, delete, alter,"
-                    + " describe-configs, alter-configs, cluster-action, idempotent-write, or all.")
+            description = "Comma-separated operations to allow: read, write, create, describe, delete, alter," + " describe-configs, alter-configs, cluster-action, idempotent-write or all.")
     private List<String> allowed = new ArrayList<>();
 
     @Option(
             names = "--deny",
             paramLabel = "OPERATION",
             split = ",",
-            description = "Operations that are denied, whatever else allows them.")
+            description = "Comma-separated operations to deny. Deny takes precedence over allow.")
     private List<String> denied = new ArrayList<>();
 
-    /** An entry for each operation that is named. */
+    /** Returns one entry for each selected operation. */
     List<AccessControlEntry> entries(String principal, String host) {
         List<AccessControlEntry> entries = new ArrayList<>();
         allowed.forEach(
@@ -41,12 +40,12 @@ final class AclRights {
         AclOperation operation =
                 AclOperation.fromString(name.trim().replace('-', '_').toUpperCase(Locale.ROOT));
         if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
-            throw CliException.usage(name + " is no operation");
+            throw CliException.usage(name + " is not a valid ACL operation");
         }
         return operation;
     }
 
-    /** The principal of a name: {@code alice} is {@code User:alice}. */
+    /** Converts a name to a principal: {@code alice} becomes {@code User:alice}. */
     static String principal(String name) {
         return name.indexOf(':') > 0 ? name : "User:" + name;
     }

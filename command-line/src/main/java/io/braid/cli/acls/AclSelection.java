@@ -10,10 +10,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which ACLs a command is about: those that meet everything that is said. */
+/** The options that filter ACLs. An ACL must match all of them. */
 final class AclSelection {
 
-    @Parameters(arity = "0..1", paramLabel = "PRINCIPAL", description = "Only those of this user, or type:name.")
+    @Parameters(arity = "0..1", paramLabel = "PRINCIPAL", description = "Only ACLs of this principal: a user name or TYPE:NAME.")
     private String principal;
 
     @Mixin
@@ -22,10 +22,10 @@ final class AclSelection {
     @Mixin
     private AclResources resources = new AclResources();
 
-    @Option(names = "--host", paramLabel = "ADDRESS", description = "Only those for this host.")
+    @Option(names = "--host", paramLabel = "ADDRESS", description = "Only ACLs for this host.")
     private String host;
 
-    /** A filter for each resource and operation that is named. */
+    /** Returns one filter for each combination of selected resource and operation. */
     List<AclBindingFilter> filters() {
         String whose = principal == null ? null : AclRights.principal(principal);
         List<ResourcePatternFilter> patterns = new ArrayList<>();

@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on ACLs. */
+/** The {@code braid acls} command group. */
 @Command(
         name = "acls",
-        description = "Creates, lists and deletes ACLs: who may do what with which topics, groups and so on.",
+        description = "Create, list and delete ACLs.",
         synopsisSubcommandLabel = "COMMAND")
 public final class AclsCommand {
     private AclsCommand() {}

@@ -18,14 +18,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates ACLs. */
 @Command(
         name = "create",
-        description = "Allows or denies a principal operations on resources, each with each.",
+        description = "Allow or deny operations for a principal. Creates one ACL for each combination of operation," + " resource and host.",
         sortOptions = false)
 final class AclsCreateCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "PRINCIPAL", description = "A user such as alice, or type:name; * for everybody.")
+    @Parameters(paramLabel = "PRINCIPAL", description = "A user name such as alice, TYPE:NAME, or * for all users.")
     private String principal;
 
     @Mixin
@@ -37,7 +36,7 @@ final class AclsCreateCommand implements Callable<Integer> {
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
-            description = "Only from this address, or from a network such as 10.0.0.0/8.")
+            description = "Apply only to clients at this address, or in a network such as 10.0.0.0/8.")
     private List<String> hosts = new ArrayList<>();
 
     @Mixin
@@ -61,8 +60,7 @@ final class AclsCreateCommand implements Callable<Integer> {
         }
         if (acls.isEmpty()) {
             throw CliException.usage(
-                    "name operations by --allow or --deny, and resources by --prefix, --topic, --group,"
-                            + " --transactional-id or --cluster");
+                    "specify operations with --allow or --deny, and resources with --prefix, --topic, --group," + " --transactional-id or --cluster");
         }
         try (Admin admin = Admin.create(options.connected(Map.of()))) {
             admin.createAcls(acls).all().get();

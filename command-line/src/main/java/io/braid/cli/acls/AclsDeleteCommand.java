@@ -14,8 +14,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Deletes ACLs. */
-@Command(name = "delete", description = "Deletes the ACLs that are meant, and prints them.", sortOptions = false)
+@Command(name = "delete", description = "Delete the matching ACLs and print them.", sortOptions = false)
 final class AclsDeleteCommand implements Callable<Integer> {
 
     @Mixin
@@ -33,7 +32,7 @@ final class AclsDeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, ExecutionException {
         if (selection.isEverything()) {
-            throw CliException.usage("say which: a principal, resources or operations");
+            throw CliException.usage("specify the ACLs to delete by principal, resource or operation");
         }
         try (Admin admin = Admin.create(options.connected(Map.of()))) {
             Set<AclBinding> deleted = new LinkedHashSet<>(

@@ -26,8 +26,7 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists ACLs. */
-@Command(name = "list", description = "Prints ACLs: all of them, or those that are meant.", sortOptions = false)
+@Command(name = "list", description = "List all ACLs, or only those that match the filters.", sortOptions = false)
 final class AclsListCommand implements Callable<Integer> {
 
     @Mixin

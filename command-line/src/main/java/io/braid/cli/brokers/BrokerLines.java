@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Brokers for printing. */
+/** Builds the output line for a broker. */
 final class BrokerLines {
     private final ShardView view;
 

@@ -10,9 +10,9 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** What the commands that change a broker have in common: one id, one line. */
+/** Base class of the commands that change one broker and print the outcome. */
 abstract class BrokersChangeCommand extends OperatorCommand {
-    @Parameters(paramLabel = "ID", description = "Its id.")
+    @Parameters(paramLabel = "ID", description = "The broker id.")
     private int id;
 
     private final String outcome;
@@ -31,11 +31,10 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         return ExitCode.DONE;
     }
 
-    /** Cordons a broker. */
     @Command(
             name = "cordon",
             description =
-                    "Gives a broker no more replicas, nor leadership that another can have; it keeps what it has.",
+                    "Stop assigning replicas to a broker, and prefer other brokers as leaders. The broker keeps" + " its current replicas.",
             sortOptions = false)
     static final class Cordon extends BrokersChangeCommand {
         Cordon(Console console) {
@@ -48,8 +47,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         }
     }
 
-    /** Ends a cordon. */
-    @Command(name = "uncordon", description = "Lets a broker have replicas again.", sortOptions = false)
+    @Command(name = "uncordon", description = "Allow replicas to be assigned to a cordoned broker again.", sortOptions = false)
     static final class Uncordon extends BrokersChangeCommand {
         Uncordon(Console console) {
             super(console, "uncordoned");
@@ -61,10 +59,9 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         }
     }
 
-    /** Removes a broker. */
     @Command(
             name = "remove",
-            description = "Forgets a broker that is stopped and has no shards; shards drain takes them off it.",
+            description = "Unregister a stopped broker that has no replicas. Run 'braid shards drain' first.",
             sortOptions = false)
     static final class Remove extends BrokersChangeCommand {
         Remove(Console console) {

@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands for brokers. */
+/** The {@code braid brokers} command group. */
 @Command(
         name = "brokers",
-        description = "Shows brokers, and takes them out of use.",
+        description = "List, describe, cordon and remove brokers.",
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false)
 public final class BrokersCommand {

@@ -12,13 +12,12 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Describes a broker. */
 @Command(
         name = "describe",
-        description = "Prints a broker: its addresses, what it supports, and its shards.",
+        description = "Show a broker's endpoints, supported features and shards.",
         sortOptions = false)
 final class BrokersDescribeCommand extends OperatorCommand {
-    @Parameters(paramLabel = "ID", description = "Its id.")
+    @Parameters(paramLabel = "ID", description = "The broker id.")
     private int id;
 
     BrokersDescribeCommand(Console console) {

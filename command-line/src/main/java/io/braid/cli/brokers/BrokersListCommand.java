@@ -8,8 +8,7 @@ import io.braid.cli.operator.ShardView;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-/** Lists brokers. */
-@Command(name = "list", description = "Prints every registered broker and what it has.", sortOptions = false)
+@Command(name = "list", description = "List the registered brokers with their state, shard counts and size.", sortOptions = false)
 final class BrokersListCommand extends OperatorCommand {
     BrokersListCommand(Console console) {
         super(console);

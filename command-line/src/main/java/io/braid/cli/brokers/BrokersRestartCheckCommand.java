@@ -12,15 +12,13 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Tells whether a broker may be stopped. */
 @Command(
         name = "restart-check",
         description =
-                "Tells whether a broker may be stopped now without anybody noticing, and if not, why. Exit code 0 or"
-                        + " 1.",
+                "Check whether a broker can be stopped without disruption. Exits with 0 if it can; otherwise" + " prints the reasons and exits with 1.",
         sortOptions = false)
 final class BrokersRestartCheckCommand extends OperatorCommand {
-    @Parameters(paramLabel = "ID", description = "Its id.")
+    @Parameters(paramLabel = "ID", description = "The broker id.")
     private int id;
 
     BrokersRestartCheckCommand(Console console) {

@@ -5,12 +5,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Waits for answers of Kafka's client library. */
+/** Waits for futures of the Kafka client library. */
 public final class Answers {
 
     private Answers() {}
 
-    /** The answer; throws what made the request fail. */
+    /** Returns the result of the future, or throws the cause of its failure. */
     public static <T> T await(Future<T> answer) {
         try {
             return answer.get();

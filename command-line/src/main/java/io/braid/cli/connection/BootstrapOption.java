@@ -11,8 +11,7 @@ public final class BootstrapOption {
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT",
-            description = "One or more brokers, separated by commas. Default: bootstrap.servers of --command-config,"
-                    + " else $BRAID_BOOTSTRAP, else 127.0.0.1:9092.")
+            description = "Comma-separated broker addresses. Default: bootstrap.servers from --command-config, then" + " $BRAID_BOOTSTRAP, then 127.0.0.1:9092.")
     private String bootstrap;
 
     /**

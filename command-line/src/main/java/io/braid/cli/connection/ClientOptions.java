@@ -18,7 +18,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which cluster a client command talks to, and how it prints. */
+/** The connection and output options of a client command; a picocli mixin. */
 public final class ClientOptions {
 
     private static final int CONNECT_TIMEOUT_MS = 5000;
@@ -30,20 +30,20 @@ public final class ClientOptions {
     @Option(
             names = "--property",
             paramLabel = "KEY=VALUE",
-            description = "A setting by the name it has in Kafka's clients, such as request.timeout.ms=5000.")
+            description = "A Kafka client property, such as request.timeout.ms=5000.")
     private Map<String, String> properties = new LinkedHashMap<>();
 
     @Mixin
     private SecurityOptions security = new SecurityOptions();
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
     public boolean json() {
         return json;
     }
 
-    /** The brokers that are named. */
+    /** Returns the bootstrap brokers. */
     public List<HostPort> brokers() {
         return bootstrap.brokers(security, properties);
     }
@@ -52,7 +52,7 @@ public final class ClientOptions {
         return brokers().stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
-    /** Whether there are settings for Kafka's client library. */
+    /** Returns whether any given property requires the Kafka client library. */
     public boolean hasProperties() {
         return !properties.keySet().stream().allMatch(Endpoint::isKey) || security.needsKafkaClient();
     }
@@ -65,35 +65,35 @@ public final class ClientOptions {
         return given;
     }
 
-    /** TLS and login for connections that are made here. */
+    /** Returns the TLS and SASL settings for Braid's own clients. */
     public ClientSecurity security() {
         return security.forBraid(properties);
     }
 
-    /** Sets up one of Braid's own clients. */
+    /** Applies the client id and the security settings to a Braid client. */
     public void setUp(ClientConfig.Builder client) {
         client.clientId(CLIENT_ID);
         security().applyTo(client);
     }
 
     /**
-     * The brokers as they are given, for Braid's own clients.
+     * Returns the bootstrap servers for a Braid client, after checking that one is reachable.
      *
-     * @throws CliException when none can be reached: the client itself would go on trying
+     * @throws CliException if no broker is reachable; the client itself would keep retrying
      */
     public String reachable() {
         reach();
         return bootstrapServers();
     }
 
-    /** Settings for a client of Braid's, by the names of Kafka's: these, and over them what is given. */
+    /** Returns the Kafka-style properties for a Braid client: the defaults, overridden by the user's properties. */
     public Map<String, String> settings(Map<String, Object> defaults) {
         Map<String, String> settings = new HashMap<>();
         settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, CLIENT_ID);
         defaults.forEach((key, value) -> settings.put(key, value.toString()));
         settings.putAll(security.properties());
         settings.putAll(properties);
-        settings.keySet().removeIf(this::isOfSecurity); // that is for setUp
+        settings.keySet().removeIf(this::isOfSecurity); // setUp applies these
         settings.keySet().removeIf(Endpoint::isKey);
         return settings;
     }
@@ -114,9 +114,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Settings for a Kafka client.
+     * Returns the properties for a Kafka client, after checking that a broker is reachable.
      *
-     * @throws CliException when no broker can be reached: the client itself would go on trying
+     * @throws CliException if no broker is reachable; the client itself would keep retrying
      */
     public Map<String, Object> connected(Map<String, Object> defaults) {
         reach();

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The two kinds of listeners that commands connect to, and how a command finds their addresses. The command line ranks
- * above the environment: first the option, then {@code --property}, the file of {@code --command-config}, the variable,
- * the file of {@code BRAID_CLIENT_CONFIG}, and last the local node.
+ * The two kinds of listeners that commands connect to, and how a command finds their addresses. The command line takes
+ * precedence over the environment. The order is: the option, {@code --property}, the {@code --command-config} file, the
+ * environment variable, the {@code BRAID_CLIENT_CONFIG} file, and finally the local node.
  */
 public enum Endpoint {
     BROKERS("--bootstrap", "bootstrap.servers", "BRAID_BOOTSTRAP", "127.0.0.1:9092"),

@@ -8,18 +8,21 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Entries that several places give page by page, each in order, as one list in that order. Keeps a page of each. Stateless; blocks. */
+/**
+ * Merges several sorted, paged sources into one sorted sequence, holding one page per source in memory. Blocks while it
+ * fetches pages.
+ */
 public final class MergedPages {
     private MergedPages() {}
 
     /**
-     * What one place gives at a time.
+     * One page from a source.
      *
-     * @param next behind which place its next page begins; "" when there is none
+     * @param next the cursor of the next page, or "" if this is the last page
      */
     public record Page<T>(List<T> entries, String next) {}
 
-    /** One place, with what was not told yet. */
+    /** A source and its buffered entries. */
     private static final class Source<T> {
         private final Function<String, Page<T>> pages;
         private final ArrayDeque<T> entries = new ArrayDeque<>();
@@ -30,7 +33,7 @@ public final class MergedPages {
             load();
         }
 
-        /** Gets the next page that has entries. */
+        /** Fetches the next non-empty page. */
         private void load() {
             do {
                 Page<T> page = pages.apply(next);
@@ -49,9 +52,9 @@ public final class MergedPages {
     }
 
     /**
-     * Tells each entry once, though two places may have it: it went from one to the other meanwhile.
+     * Passes each entry to the consumer once, even if two sources return it because it moved during the listing.
      *
-     * @param places each gives the page behind the place that it is told, "" for the first
+     * @param places the sources; each returns the page after the given cursor, or the first page for ""
      */
     public static <T> void forEach(
             Collection<? extends Function<String, Page<T>>> places, Comparator<? super T> order, Consumer<T> each) {

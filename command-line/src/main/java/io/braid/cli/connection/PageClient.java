@@ -23,11 +23,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks brokers for pages, by Braid's own client. Used by one thread; methods block, and throw what made the request fail: what may pass
- * is tried again first.
+ * Requests pages from brokers with Braid's own client. Confined to one thread. Methods block, retry retriable errors,
+ * and throw the cause of a failed request.
  */
 public final class PageClient implements AutoCloseable {
-    /** Left in the page: asking the same broker again at once does not help. */
+    /** Errors that are returned in the page, because an immediate retry on the same broker would not help. */
     private static final Set<Errors> FOR_CALLERS = Set.of(Errors.NOT_COORDINATOR, Errors.THROTTLING_QUOTA_EXCEEDED);
 
     private static final Duration LIST_PATIENCE = Duration.ofSeconds(60);
@@ -35,7 +35,11 @@ public final class PageClient implements AutoCloseable {
     private final ClusterClient cluster;
     private final Duration patience;
 
-    /** @param patience how long to wait for an answer, with all attempts */
+    /**
+     * Connects to the cluster.
+     *
+     * @param patience how long to wait for a response, including retries
+     */
     public PageClient(ClientOptions options, Duration patience) {
         this.patience = patience;
         ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(patience);
@@ -59,9 +63,9 @@ public final class PageClient implements AutoCloseable {
         return await(cluster.countPartitions(topic));
     }
 
-    /** All that are alive. */
+    /** Returns the ids of all live brokers. */
     public List<Integer> brokers() {
-        return ask("of the brokers", link -> BrokerRequests.all(link, patience));
+        return ask("the list of brokers", link -> BrokerRequests.all(link, patience));
     }
 
     public int coordinatorOf(String group) {
@@ -71,30 +75,33 @@ public final class PageClient implements AutoCloseable {
                 .id();
     }
 
-    /** Whether every broker answers a request of {@link PageApis}; older ones, and those of Kafka, do not. */
+    /**
+     * Returns whether every broker supports one of the {@link PageApis}. Older Braid brokers and Apache Kafka brokers
+     * do not.
+     */
     public boolean offered(short api) {
         return brokers().stream()
                 .allMatch(broker -> await(cluster.askBroker(
                         broker,
-                        "its versions",
+                        "its API versions",
                         link -> CompletableFuture.completedFuture(
                                 link.versions().speaks(api)))));
     }
 
-    /** Asks any broker for a page of a list of Kafka's. */
+    /** Requests a page of a Kafka list response from any broker. */
     public ListPageResponse page(short api, String after, ApiMessage question) {
         return page(api, new ListPageRequest(api, after, question), ListPageResponse.class);
     }
 
-    /** Asks one broker for a page of a list of Kafka's. */
+    /** Requests a page of a Kafka list response from the given broker. */
     public ListPageResponse page(int broker, short api, String after, ApiMessage question) {
         return page(broker, api, new ListPageRequest(api, after, question), ListPageResponse.class);
     }
 
     /**
-     * Lists something page by page.
+     * Runs a paged listing if possible.
      *
-     * @return false if that is not possible: there are settings for Kafka's client, or brokers that give no such pages
+     * @return false if the options require the Kafka client library, or if a broker does not support the paged API
      */
     public static boolean list(ClientOptions options, short api, Consumer<PageClient> listing) {
         if (options.hasProperties()) {
@@ -109,12 +116,12 @@ public final class PageClient implements AutoCloseable {
         }
     }
 
-    /** Asks any broker for a page. */
+    /** Requests a page from any broker. */
     public <T extends PageResponse> T page(short api, ApiMessage request, Class<T> type) {
         return ask("a page", link -> page(link, api, request, type));
     }
 
-    /** Asks one broker for a page. */
+    /** Requests a page from the given broker. */
     public <T extends PageResponse> T page(int broker, short api, ApiMessage request, Class<T> type) {
         return await(cluster.askBroker(broker, "a page", link -> page(link, api, request, type)));
     }
@@ -122,8 +129,7 @@ public final class PageClient implements AutoCloseable {
     private <T extends PageResponse> CompletableFuture<T> page(
             BrokerLink link, short api, ApiMessage request, Class<T> type) {
         if (!link.versions().speaks(api)) {
-            throw new UnsupportedVersionException("broker " + link.node().id() + " does not answer "
-                    + PageApis.api(api).name());
+            throw new UnsupportedVersionException("broker " + link.node().id() + " does not support " + PageApis.api(api).name());
         }
         return link.send(api, PageApis.VERSION, request, patience).thenApply(answer -> {
             T page = type.cast(answer);

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Properties;
 import picocli.CommandLine.Option;
 
-/** How a command shows a cluster who it is, and makes sure which cluster that is. */
+/**
+ * The client configuration file, with the settings that authenticate the command and verify the cluster; a picocli
+ * mixin.
+ */
 public final class SecurityOptions {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -24,8 +27,7 @@ public final class SecurityOptions {
             names = "--command-config",
             paramLabel = "FILE",
             description =
-                    "Properties of a Kafka client, such as bootstrap.servers, security.protocol, ssl.* and sasl.*; braid secure writes such"
-                            + " a file. Default: $BRAID_CLIENT_CONFIG.")
+                    "A file of Kafka client properties, such as bootstrap.servers, security.protocol, ssl.* and" + " sasl.*. 'braid secure' generates one. Default: $BRAID_CLIENT_CONFIG.")
     private Path file;
 
     private Endpoint.ConfigFile source;
@@ -58,16 +60,16 @@ public final class SecurityOptions {
                 .forEach(key -> console.error(key + " in --command-config has no effect on this command"));
     }
 
-    /** Whether the file says more than Braid's own clients understand. */
+    /** Returns whether the file has properties that only the Kafka client library supports. */
     boolean needsKafkaClient() {
         return !properties().keySet().stream().allMatch(ClientSecurity::isOne);
     }
 
     /**
-     * The same for Braid's own clients.
+     * Returns the security settings for Braid's own clients.
      *
-     * @param more is stronger than the file
-     * @throws CliException the settings cannot be used
+     * @param more properties that override the file
+     * @throws CliException if the settings are invalid
      */
     public ClientSecurity forBraid(Map<String, String> more) {
         try {
@@ -81,10 +83,10 @@ public final class SecurityOptions {
     }
 
     /**
-     * Why none of the commands can talk to a broker that is there, as they are set up.
+     * Checks whether the security settings match the listener of a reachable broker.
      *
-     * @param more is stronger than the file
-     * @return one line; empty when there is no such reason
+     * @param more properties that override the file
+     * @return a one-line description of the mismatch, or empty if there is none
      */
     public Optional<String> mismatch(HostPort broker, Map<String, String> more) {
         try {

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** A connection for administration, and what becomes of the outcome for each topic. */
+/** An admin client that reports per-topic failures and derives the exit code from them. */
 public final class TopicsClient implements AutoCloseable {
 
     public static final Map<String, Object> DEFAULTS = Map.of(
@@ -36,7 +36,10 @@ public final class TopicsClient implements AutoCloseable {
         return admin;
     }
 
-    /** Whether the outcome is a success; a failure is printed and makes {@link #exitCode()} tell so. */
+    /**
+     * Waits for the outcome and returns whether it succeeded. A failure is printed and reflected in
+     * {@link #exitCode()}.
+     */
     public boolean succeeded(String topic, Future<?> outcome) throws InterruptedException {
         try {
             outcome.get();
@@ -52,7 +55,7 @@ public final class TopicsClient implements AutoCloseable {
         console.error(failure(topic, error));
     }
 
-    /** What is wrong with a topic, in one line. */
+    /** Returns a one-line error message for a topic. */
     public static String failure(String topic, Throwable error) {
         boolean missing = Failure.root(error) instanceof UnknownTopicOrPartitionException;
         return missing ? "topic " + topic + " does not exist" : "topic " + topic + ": " + Failure.oneLine(error);

@@ -1,6 +1,6 @@
 package io.braid.cli.console;
 
-/** A failure that is told to the user as it is, in one line and without a stack trace. */
+/** A failure whose message is shown to the user verbatim, in one line and without a stack trace. */
 public final class CliException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -12,17 +12,17 @@ public final class CliException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** The work failed. */
+    /** Creates an exception for a failed operation. */
     public static CliException failed(String message) {
         return new CliException(ExitCode.FAILED, message, null);
     }
 
-    /** The work failed because of {@code cause}, which the message must explain. */
+    /** Creates an exception for a failed operation. The message must explain {@code cause}. */
     public static CliException failed(String message, Throwable cause) {
         return new CliException(ExitCode.FAILED, message, cause);
     }
 
-    /** What was asked for makes no sense. */
+    /** Creates an exception for invalid arguments or configuration. */
     public static CliException usage(String message) {
         return new CliException(ExitCode.USAGE, message, null);
     }

@@ -13,10 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The three standard streams: bytes in, bytes out, and text for errors. Text is written in UTF-8 whatever the locale.
- * Clients choose much of that text (group ids, user names, config values), so its control characters are always escaped.
+ * The three standard streams. Text is written in UTF-8 regardless of the locale. Much of it comes from clients (group
+ * ids, user names, config values), so control characters are always escaped.
  *
- * @param out buffered; a command flushes what somebody may wait for
+ * @param out the buffered standard output; a command flushes it when the reader may be waiting
  */
 public record Console(InputStream in, OutputStream out, PrintStream err) {
 
@@ -29,7 +29,7 @@ public record Console(InputStream in, OutputStream out, PrintStream err) {
                 new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
     }
 
-    /** Where somebody types; empty if input comes from elsewhere. */
+    /** Returns the interactive terminal, or empty if standard input is redirected. */
     public static Optional<java.io.Console> terminal() {
         return Progress.isTerminal(0) ? Optional.ofNullable(System.console()) : Optional.empty();
     }
@@ -52,7 +52,7 @@ public record Console(InputStream in, OutputStream out, PrintStream err) {
         }
     }
 
-    /** Hands to the reader what was written. */
+    /** Flushes standard output. */
     public void flush() {
         try {
             out.flush();

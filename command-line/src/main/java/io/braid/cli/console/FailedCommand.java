@@ -1,17 +1,16 @@
 package io.braid.cli.console;
 
-/** What is printed when a command fails, and the exit code for it. */
+/** Reports the failure of a command and chooses its exit code. */
 public final class FailedCommand {
 
     private FailedCommand() {}
 
     public static int onFullHeap(Console console) {
-        console.error("this takes more memory than the " + (Runtime.getRuntime().maxMemory() >> 20)
-                + " MB that there are: BRAID_JVM_OPTS=-Xmx1g gives it more");
+        console.error("out of memory with a heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MB; set a larger one, such as BRAID_JVM_OPTS=-Xmx1g");
         return ExitCode.FAILED;
     }
 
-    /** Tells of a failure in one line. */
+    /** Prints the failure in one line and returns the exit code. */
     public static int exitCode(Console console, Exception e) {
         if (Failure.root(e) instanceof OutOfMemoryError) {
             return onFullHeap(console);

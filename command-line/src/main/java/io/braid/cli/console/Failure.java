@@ -7,12 +7,12 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Puts what went wrong into one line. */
+/** Formats exceptions as one-line messages. */
 public final class Failure {
 
     private Failure() {}
 
-    /** The error itself, without what futures wrapped around it. */
+    /** Returns the error without the exceptions that futures wrap around it. */
     public static Throwable root(Throwable error) {
         Throwable root = error;
         while ((root instanceof ExecutionException || root instanceof CompletionException) && root.getCause() != null) {
@@ -21,7 +21,7 @@ public final class Failure {
         return root;
     }
 
-    /** Whether the Kafka client refused one of the settings it was given. */
+    /** Returns whether the Kafka client rejected one of its properties. */
     static boolean isWrongSetting(Throwable error) {
         Throwable root = root(error);
         return root instanceof ConfigException || root.getCause() instanceof ConfigException;
@@ -30,9 +30,9 @@ public final class Failure {
     public static String oneLine(Throwable error) {
         Throwable root = root(error);
         if (root instanceof TimeoutException) {
-            return "the broker did not answer in time: " + root.getMessage();
+            return "the broker did not respond in time: " + root.getMessage();
         }
-        if (root instanceof NoSuchFileException) { // its message is the name of the file, and no more
+        if (root instanceof NoSuchFileException) { // the message is only the file name
             return root.getMessage() + ": no such file or directory";
         }
         if (root instanceof AccessDeniedException) {

@@ -2,7 +2,9 @@ package io.braid.cli.console;
 
 import java.io.IOException;
 
-/** Nobody reads standard output any more, as in {@code braid consume T | head}: the command ends quietly. */
+/**
+ * Thrown when the reader has closed standard output, as in {@code braid consume T | head}. The command exits quietly.
+ */
 public final class OutputClosedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -3,11 +3,14 @@ package io.braid.cli.console;
 import java.util.Locale;
 
 /**
- * How far a command is, on a terminal and once it has taken a second: a line on standard error that is written over, and cleared in
- * the end. Confined to one thread.
+ * A progress counter on standard error. It appears only on a terminal and only after one second, is updated in place,
+ * and is cleared on close. Confined to one thread.
  */
 public final class Progress implements AutoCloseable {
-    /** Which of the standard streams are terminals, as {@code bin/braid} finds them: the digits of their descriptors. */
+    /**
+     * The system property in which {@code bin/braid} lists the descriptors of the standard streams that are terminals,
+     * one digit each.
+     */
     static final String TERMINALS = "braid.terminals";
 
     private static final long INTERVAL_NS = 1_000_000_000;
@@ -25,22 +28,25 @@ public final class Progress implements AutoCloseable {
         this.what = what;
     }
 
-    /** Of a command that prints while it goes on: nothing is to be said when somebody watches that. */
+    /**
+     * Creates a counter for a command that prints as it runs. The counter is hidden if standard output is also a
+     * terminal.
+     */
     public static Progress ofOutput(Console console, String what) {
         return new Progress(console, isTerminal(2) && !isTerminal(1), what);
     }
 
-    /** Of a command that prints nothing meanwhile. */
+    /** Creates a counter for a command that prints nothing while it works. */
     public static Progress ofWork(Console console, String what) {
         return new Progress(console, isTerminal(2), what);
     }
 
-    /** Whether a standard stream, by its descriptor, is a terminal. */
+    /** Returns whether the standard stream with this descriptor is a terminal. */
     public static boolean isTerminal(int descriptor) {
         return System.getProperty(TERMINALS, "").contains(Integer.toString(descriptor));
     }
 
-    /** So many more are done. */
+    /** Adds to the number of completed items. */
     public void add(long more) {
         count += more;
         if (shown && System.nanoTime() - nextNs >= 0) {

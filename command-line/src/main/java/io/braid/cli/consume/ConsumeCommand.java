@@ -24,57 +24,58 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the records of a topic. */
 @Command(
         name = "consume",
         description = {
-            "Prints the records of a topic, each followed by a newline, byte for byte.",
-            "It reads all partitions from their end, and goes on until it is stopped, unless told otherwise. It joins"
-                    + " no group and commits nothing."
+            "Print the records of a topic, unmodified and each followed by a newline.",
+            "By default, reads all partitions from the latest offset until you stop it. Does not join a" + " group or commit offsets."
         },
         sortOptions = false)
 public final class ConsumeCommand implements Callable<Integer> {
 
     private static final int MAX_POLL_RECORDS = 10_000;
     private static final int PATIENCE_MS = 15_000;
-    /** Short, because of a wide topic some partitions are read after others: what is asked for next waits behind the last fetch. */
+    /**
+     * Kept short because a topic with many partitions is read in chunks, and the requests for the next chunk queue
+     * behind the last fetch.
+     */
     private static final int MAX_WAIT_MS = 50;
 
-    /** Where to start. */
+    /** The mutually exclusive start options. */
     static final class Start {
-        @Option(names = "--from-beginning", description = "Starts at the first record; short for --offset earliest.")
+        @Option(names = "--from-beginning", description = "Start at the first record. Same as --offset earliest.")
         private boolean fromBeginning;
 
         @Option(
                 names = "--offset",
                 paramLabel = "OFFSET",
                 converter = StartOffset.Converter.class,
-                description = "Starts there in each partition: a number, -N for N before the end, earliest or latest.")
+                description = "Where to start in each partition: an offset, -N for the last N records, earliest or latest.")
         private StartOffset offset = StartOffset.LATEST;
     }
 
-    @Parameters(paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String topic = "";
 
     @ArgGroup(exclusive = true)
     private Start start = new Start();
 
-    @Option(names = "--partition", paramLabel = "N", split = ",", description = "Partitions. Default: all.")
+    @Option(names = "--partition", paramLabel = "N", split = ",", description = "Comma-separated partitions to read. Default: all.")
     private List<Integer> partitions = new ArrayList<>();
 
-    @Option(names = "--max", paramLabel = "N", description = "Ends after N records.")
+    @Option(names = "--max", paramLabel = "N", description = "Exit after N records.")
     private Optional<Long> max = Optional.empty();
 
-    @Option(names = "--exit-at-end", description = "Ends when it has read what was there when it started.")
+    @Option(names = "--exit-at-end", description = "Exit after reading the records that existed when the command started.")
     private boolean exitAtEnd;
 
     @Option(
             names = "--key-separator",
             paramLabel = "TEXT",
-            description = "Prints the key and this text before the value.")
+            description = "Print the key and this separator before the value.")
     private Optional<String> keySeparator = Optional.empty();
 
-    @Option(names = "--no-final-newline", description = "Prints no newline after the last record.")
+    @Option(names = "--no-final-newline", description = "Omit the newline after the last record.")
     private boolean noFinalNewline;
 
     @Mixin
@@ -92,10 +93,10 @@ public final class ConsumeCommand implements Callable<Integer> {
             throw CliException.usage("--max must be at least 1");
         }
         if (options.json() && (keySeparator.isPresent() || noFinalNewline)) {
-            throw CliException.usage("--json prints key and newline in its own way");
+            throw CliException.usage("--json cannot be combined with --key-separator or --no-final-newline");
         }
         try (RecordSource source = source();
-                Progress progress = Progress.ofWork(console, "partitions looked at")) {
+                Progress progress = Progress.ofWork(console, "partitions scanned")) {
             TopicReader reader = new TopicReader(source, printer(), progress);
             reader.assign(topic, partitions, start.fromBeginning ? StartOffset.EARLIEST : start.offset);
             reader.read(max.map(OptionalLong::of).orElseGet(OptionalLong::empty), exitAtEnd);

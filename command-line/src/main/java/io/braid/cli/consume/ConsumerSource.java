@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Records by a consumer, which assigns itself what is to be read. */
+/** Reads records with a consumer that uses manual partition assignment. */
 final class ConsumerSource implements RecordSource {
     private final ConsumerConfig config;
     private final Consumer<byte[], byte[]> consumer;
@@ -24,7 +24,7 @@ final class ConsumerSource implements RecordSource {
         this.consumer = builder.build();
     }
 
-    /** Asked of a broker: the consumer itself waits for a topic that does not exist yet, unless it may make it. */
+    /** Queries a broker directly, because the consumer waits for a missing topic unless it is allowed to create it. */
     @Override
     public OptionalInt partitionCount(String topic) {
         if (config.client().autoCreateTopics()) {

@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Prints each record as an object; bytes that are not UTF-8 become base64 under a name ending in {@code Base64}. */
+/**
+ * Prints each record as a JSON object. Bytes that are not valid UTF-8 are encoded in base64, in a field whose name ends
+ * in {@code Base64}.
+ */
 final class JsonRecordPrinter implements RecordPrinter {
 
     private final Console console;

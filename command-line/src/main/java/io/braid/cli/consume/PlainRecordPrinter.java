@@ -23,7 +23,9 @@ final class PlainRecordPrinter implements RecordPrinter {
     private boolean first = true;
 
     /**
-     * @param keySeparator printed after the key; empty for "no keys"
+     * Creates a printer.
+     *
+     * @param keySeparator printed after the key; empty to omit keys
      * @param newlineBetween whether newlines go between records instead of after each
      */
     PlainRecordPrinter(Console console, Optional<byte[]> keySeparator, boolean newlineBetween) {

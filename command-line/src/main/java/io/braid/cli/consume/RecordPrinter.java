@@ -2,16 +2,16 @@ package io.braid.cli.consume;
 
 import io.braid.client.consumer.ConsumerRecord;
 
-/** Puts records on standard output. */
+/** Writes records to standard output. */
 interface RecordPrinter {
 
     /**
      * Prints one record.
      *
-     * @throws OutputClosedException when nobody reads any more
+     * @throws OutputClosedException if the reader has closed standard output
      */
     void print(ConsumerRecord<byte[], byte[]> record);
 
-    /** Hands to the reader what was printed; called whenever there is nothing to print at once. */
+    /** Flushes the output. Called whenever no further record is immediately available. */
     void flush();
 }

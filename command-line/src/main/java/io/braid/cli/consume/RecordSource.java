@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 import org.apache.kafka.common.TopicPartition;
 
-/** Gives records of a cluster. Used by one thread; every method may block. */
+/** A source of records from a cluster. Confined to one thread; every method may block. */
 interface RecordSource extends AutoCloseable {
-    /** How many partitions a topic has; empty when it does not exist. */
+    /** Returns the partition count of a topic, or empty if the topic does not exist. */
     OptionalInt partitionCount(String topic);
 
     void assign(Collection<TopicPartition> partitions);
@@ -25,10 +25,10 @@ interface RecordSource extends AutoCloseable {
 
     void seek(TopicPartition partition, long offset);
 
-    /** What there is, or comes within the time. */
+    /** Returns the available records, waiting up to the timeout for some to arrive. */
     Iterable<ConsumerRecord<byte[], byte[]>> poll(Duration timeout);
 
-    /** The offset of the next record. */
+    /** Returns the offset of the next record. */
     long position(TopicPartition partition);
 
     @Override

@@ -17,10 +17,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Reads partitions of a topic and prints their records. Up to {@link #AT_ONCE} partitions are followed together. Of more, some are looked
- * at, and what they have is read, before the next ones are looked at: the first record is there long before all ends are known. Then those
- * that have something new are found by looking where all of them end. So a partition without news takes the 20 bytes of its number, position
- * and end. Confined to one thread.
+ * Reads partitions of a topic and prints their records. Confined to one thread.
+ *
+ * <p>Up to {@link #AT_ONCE} partitions are consumed together. A larger topic is processed in chunks of that size: the
+ * reader looks up the offsets of one chunk and reads it before it starts the next, so the first record appears long
+ * before all end offsets are known. After that, it polls the end offsets to find partitions with new records. An idle
+ * partition therefore costs only 20 bytes: its number, position and end offset.
  */
 final class TopicReader {
 
@@ -33,14 +35,18 @@ final class TopicReader {
     private final Progress progress;
     private String topic = "";
     private StartOffset start = StartOffset.LATEST;
-    private int lookedAt; // so many of the first partitions have a position
+    private int lookedAt; // the number of leading partitions that have a position
     private int[] partitions = {}; // ascending
-    private long[] next = {}; // the offset to be read next, of each
-    private long[] ends = {}; // where each ended when that was last looked at
+    private long[] next = {}; // the next offset to read, per partition
+    private long[] ends = {}; // the last known end offset, per partition
     private boolean mayBeView;
     private long left; // records to print
 
-    /** @param progress hears of partitions that were looked at, and is closed before records are printed */
+    /**
+     * Creates a reader.
+     *
+     * @param progress counts the scanned partitions; closed before records are printed
+     */
     TopicReader(RecordSource source, RecordPrinter printer, Progress progress) {
         this.source = source;
         this.printer = printer;
@@ -48,10 +54,10 @@ final class TopicReader {
     }
 
     /**
-     * Says what to read.
+     * Selects the partitions to read and their start offset.
      *
-     * @param wanted empty for all
-     * @throws CliException when the topic, a partition or the offset does not exist
+     * @param wanted the partitions, or empty for all
+     * @throws CliException if the topic, a partition or the offset does not exist
      */
     void assign(String name, List<Integer> wanted, StartOffset from) {
         int count =
@@ -59,7 +65,7 @@ final class TopicReader {
         for (int partition : wanted) {
             if (partition < 0 || partition >= count) {
                 throw CliException.failed(
-                        "topic " + name + " has no partition " + partition + ": it has 0 to " + (count - 1));
+                        "topic " + name + " has no partition " + partition + ": its partitions are 0 to " + (count - 1));
             }
         }
         topic = name;
@@ -77,7 +83,7 @@ final class TopicReader {
         progress.close();
     }
 
-    /** Finds out where the next partitions begin, end and are to be read from. */
+    /** Looks up the end offsets and start positions of the next chunk of partitions. */
     private void lookAtMore() {
         int from = lookedAt;
         lookedAt = Math.min(partitions.length, from + AT_ONCE);
@@ -126,10 +132,10 @@ final class TopicReader {
     }
 
     /**
-     * Prints until told otherwise.
+     * Prints records until a limit is reached.
      *
-     * @param max records to print; empty for no limit
-     * @param exitAtEnd whether to end at what was the end of each partition when it was first looked at
+     * @param max the number of records to print, or empty for no limit
+     * @param exitAtEnd whether to stop at the end offset that each partition had when it was first scanned
      */
     void read(OptionalLong max, boolean exitAtEnd) {
         left = max.orElse(Long.MAX_VALUE);
@@ -151,7 +157,7 @@ final class TopicReader {
             }
             long tookNs = System.nanoTime() - beganNs;
             if (!readNews(0, partitions.length, false)) {
-                rest(tookNs); // brokers have other work too
+                rest(tookNs); // limits the load on the brokers
             }
         }
     }
@@ -164,7 +170,9 @@ final class TopicReader {
         }
     }
 
-    /** Reads partitions from one index to another up to the ends that are known; returns whether there was anything to read. */
+    /**
+     * Reads the partitions in an index range up to their known end offsets, and returns whether any had new records.
+     */
     private boolean readNews(int from, int to, boolean notBeyond) {
         boolean any = false;
         int index = from;
@@ -186,11 +194,11 @@ final class TopicReader {
     }
 
     /**
-     * Reads some partitions.
+     * Reads a chunk of partitions.
      *
-     * @param indexes of them, ascending
-     * @param untilEnds whether to end when all are where they ended, or never
-     * @param notBeyond whether to leave out what came later
+     * @param indexes the indexes of the partitions, ascending
+     * @param untilEnds whether to return once all partitions have reached their known end offsets
+     * @param notBeyond whether to skip records beyond the known end offsets
      */
     private void read(int[] indexes, boolean untilEnds, boolean notBeyond) {
         List<TopicPartition> some = names(IntStream.of(indexes));
@@ -198,7 +206,7 @@ final class TopicReader {
         for (int i = 0; i < indexes.length; i++) {
             source.seek(some.get(i), next[indexes[i]]);
         }
-        int atEnd = 0; // so many of the first ones are
+        int atEnd = 0; // the number of leading partitions that have reached their end
         while (left > 0) {
             while (untilEnds && atEnd < indexes.length && source.position(some.get(atEnd)) >= ends[indexes[atEnd]]) {
                 atEnd++;

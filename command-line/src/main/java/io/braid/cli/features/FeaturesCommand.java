@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands for what releases can do. */
+/** The {@code braid features} command group. */
 @Command(
         name = "features",
-        description = "Shows and raises what the cluster's metadata may hold (metadata.version).",
+        description = "Show and upgrade feature levels (metadata.version).",
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false)
 public final class FeaturesCommand {

@@ -16,10 +16,9 @@ import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Describes features. */
 @Command(
         name = "describe",
-        description = "Prints the level that is in force, and those that the asked broker's release supports.",
+        description = "Show the finalized level of each feature and the range that the responding broker supports.",
         sortOptions = false)
 final class FeaturesDescribeCommand implements Callable<Integer> {
     @Mixin

@@ -17,20 +17,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Raises the level of the metadata. */
 @Command(
         name = "upgrade",
-        description = "Raises metadata.version, once every node runs a release that supports the level. It cannot be"
-                + " lowered again.",
+        description = "Upgrade metadata.version. Every node must already run a release that supports the level. You" + " cannot downgrade afterward.",
         sortOptions = false)
 final class FeaturesUpgradeCommand implements Callable<Integer> {
     @Option(
             names = "--level",
             paramLabel = "N",
-            description = "The level. Default: the newest that the asked broker supports.")
+            description = "The target level. Default: the latest that the responding broker supports.")
     private Optional<Short> level = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Only tells whether it could be raised.")
+    @Option(names = "--dry-run", description = "Only check whether the upgrade is possible.")
     private boolean dryRun;
 
     @Mixin
@@ -59,7 +57,7 @@ final class FeaturesUpgradeCommand implements Callable<Integer> {
             console.line(
                     options.json()
                             ? Json.of(line)
-                            : MetadataVersion.FEATURE + (dryRun ? " can be raised to " : " is ") + to);
+                            : MetadataVersion.FEATURE + (dryRun ? " can be upgraded to " : " is ") + to);
             return ExitCode.DONE;
         }
     }

@@ -22,11 +22,14 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/** By Kafka's client library, for settings that only it has and for other brokers: all groups, and each group, are taken as a whole. */
+/**
+ * A catalog based on Kafka's admin client, for properties that only that client supports and for brokers without the
+ * paged APIs. The group list and each group are fetched in full.
+ */
 final class AdminGroupCatalog implements GroupCatalog {
     private final GroupsClient client;
 
-    /** @param client closed with this */
+    /** Creates a catalog that takes ownership of the client and closes it. */
     AdminGroupCatalog(GroupsClient client) {
         this.client = client;
     }

@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The groups of a cluster, told as they come; which client library asks is its own matter. Used by one thread; every method may block,
- * and throws what made the request fail, such as a GroupIdNotFoundException.
+ * Streams the groups of a cluster, independently of the client library. Confined to one thread. Every method may block,
+ * and throws the cause of a failed request, such as a GroupIdNotFoundException.
  */
 interface GroupCatalog extends AutoCloseable {
-    /** What is told of a group first. */
+    /** The group-level fields, which are reported first. */
     record Summary(String id, String type, String state, String assignor, int coordinator, int members, long lag) {}
 
-    /** A partition that a member has or an offset is committed for; what is not known is empty. */
+    /** A partition that is assigned to a member or has a committed offset. Unknown values are empty. */
     record Partition(
             TopicPartition name,
             Optional<Long> committed,
@@ -26,41 +26,43 @@ interface GroupCatalog extends AutoCloseable {
             Optional<Long> lag,
             Optional<GroupMember> member) {}
 
-    /** Hears of one group. */
+    /** Receives the description of one group. */
     interface Visitor {
         void onGroup(Summary group);
 
-        /** Members come before partitions. */
+        /** Receives a member. All members precede the partitions. */
         void onMember(GroupMember member);
 
-        /** Partitions come in their order. */
+        /** Receives a partition, in partition order. */
         void onPartition(Partition partition);
 
-        /** The group is told. */
+        /** Marks the end of the group. */
         void onEnd();
     }
 
     /**
-     * Tells of groups in the order of their ids.
+     * Lists groups in order of group id.
      *
-     * @param states only those; none for all
-     * @param types only those; none for all
+     * @param states the states to include, or empty for all
+     * @param types the types to include, or empty for all
      */
     void list(String prefix, Collection<String> states, Collection<String> types, Consumer<Group> each);
 
-    /** Describes a group. */
     void describe(String group, Visitor visitor);
 
-    /** Tells what a group has committed, some partitions at a time, in their order; there may be none. */
+    /** Passes the committed offsets of a group to the consumer in chunks, in partition order. A chunk may be empty. */
     void committed(String group, Consumer<Map<TopicPartition, Long>> some);
 
-    /** Whether something could not be told, which was said on standard error. */
+    /** Returns whether an error was reported on standard error. */
     boolean failed();
 
     @Override
     void close();
 
-    /** Page by page with Braid's own client; with Kafka's where that has settings, or the brokers give no pages. */
+    /**
+     * Opens a paged catalog, or one based on Kafka's admin client if the options require that client or the brokers do
+     * not support the paged APIs.
+     */
     static GroupCatalog open(Console console, ClientOptions options) {
         if (!options.hasProperties()) {
             PagedGroupCatalog paged = new PagedGroupCatalog(options);

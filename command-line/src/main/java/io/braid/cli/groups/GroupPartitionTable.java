@@ -12,13 +12,13 @@ import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions of a group, which members have or offsets are committed for, in their order: a few numbers for each, since there
- * can be very many. Immutable once it is {@link #of} a group.
+ * The partitions of a group that are assigned or have a committed offset, in partition order. Stores only a few numbers
+ * per partition, since a group can have very many. Immutable once {@link #of} returns.
  */
 final class GroupPartitionTable {
     static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-    /** Partitions that are asked for together. */
+    /** The number of partitions per request. */
     static final int AT_ONCE = 10_000;
 
     private static final int NOBODY = -1;
@@ -26,7 +26,7 @@ final class GroupPartitionTable {
 
     private final List<TopicPartition> partitions;
     private final List<MemberDescription> members;
-    private final int[] owners; // index of the member
+    private final int[] owners; // index into members
     private final long[] committed;
     private final long[] ends;
 
@@ -41,14 +41,14 @@ final class GroupPartitionTable {
         Arrays.fill(ends, UNKNOWN);
     }
 
-    /** One partition; what is not known is null. */
+    /** One partition. Unknown values are null. */
     record Row(TopicPartition partition, Long committed, Long end, MemberDescription member) {
         Long lag() {
             return committed == null || end == null ? null : Long.valueOf(Math.max(0, end - committed));
         }
     }
 
-    /** Asks for all that is known of a group's partitions. */
+    /** Fetches the owner, committed offset and log end offset of each partition of a group. */
     static GroupPartitionTable of(GroupsClient client, ConsumerGroupDescription group) {
         List<MemberDescription> members = List.copyOf(group.members());
         GroupPartitionTable all =
@@ -96,7 +96,7 @@ final class GroupPartitionTable {
                 owners[index] == NOBODY ? null : members.get(owners[index]));
     }
 
-    /** Records that are not read yet, where that is known. */
+    /** Returns the total lag of the partitions whose committed offset and log end offset are both known. */
     long lag() {
         long lag = 0;
         for (int i = 0; i < committed.length; i++) {

@@ -18,10 +18,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** A connection for the administration of groups, and what becomes of the outcome for each group. */
+/** An admin client that reports per-group failures and derives the exit code from them. */
 final class GroupsClient implements AutoCloseable {
 
-    /** The offsets of a group come in one answer, however many there are: a million take a busy broker and this side a while. */
+    /**
+     * Long timeouts: all offsets of a group arrive in one response, and a million of them take a while on a busy broker
+     * and in this client.
+     */
     private static final Map<String, Object> DEFAULTS = Map.of(
             AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
             240_000,
@@ -31,7 +34,7 @@ final class GroupsClient implements AutoCloseable {
     private final Console console;
     private final Admin admin;
     private final ClientOptions options;
-    private OffsetLookup logs; // null until somebody asks for offsets of logs
+    private OffsetLookup logs; // opened on the first offset lookup
     private boolean failed;
 
     private GroupsClient(Console console, Admin admin, ClientOptions options) {
@@ -48,7 +51,7 @@ final class GroupsClient implements AutoCloseable {
         return admin;
     }
 
-    /** The partitions that have a committed offset in a group, in no order. */
+    /** Returns the partitions for which the group has a committed offset, in no particular order. */
     List<TopicPartition> partitionsOf(String group) {
         List<TopicPartition> partitions = new ArrayList<>();
         Answers.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(group))
@@ -60,7 +63,7 @@ final class GroupsClient implements AutoCloseable {
         return partitions;
     }
 
-    /** The committed offsets of some partitions in a group; those without one are left out. */
+    /** Returns the group's committed offsets for the given partitions, omitting partitions without one. */
     Map<TopicPartition, Long> committed(String group, Collection<TopicPartition> partitions) {
         ListConsumerGroupOffsetsSpec some = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
         Map<TopicPartition, OffsetAndMetadata> found = Answers.await(
@@ -79,9 +82,10 @@ final class GroupsClient implements AutoCloseable {
     }
 
     /**
-     * An offset of each partition; where a partition cannot be asked, such as after its topic was deleted, it is left out.
+     * Looks up an offset for each partition. A partition that cannot be queried, for example because its topic was
+     * deleted, is reported and omitted.
      *
-     * @param at as {@link OffsetLookup#of} takes it
+     * @param at see {@link OffsetLookup#of}
      */
     Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, long at) {
         return logs().of(partitions, at, (partition, failure) -> onFailure(partition.toString(), failure));
@@ -104,7 +108,7 @@ final class GroupsClient implements AutoCloseable {
         console.error(failure(what, error));
     }
 
-    /** What is wrong, in one line. */
+    /** Returns a one-line error message. */
     static String failure(String what, Throwable error) {
         boolean missing = Failure.root(error) instanceof GroupIdNotFoundException;
         return missing ? what + " does not exist" : what + ": " + Failure.oneLine(error);

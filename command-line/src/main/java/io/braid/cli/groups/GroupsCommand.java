@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on consumer groups. */
+/** The {@code braid groups} command group. */
 @Command(
         name = "groups",
-        description = "Lists, describes, resets and deletes consumer groups.",
+        description = "List, describe and delete consumer groups, and reset their offsets.",
         synopsisSubcommandLabel = "COMMAND")
 public final class GroupsCommand {
     private GroupsCommand() {}

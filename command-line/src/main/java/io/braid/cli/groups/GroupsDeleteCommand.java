@@ -19,17 +19,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Deletes groups. */
 @Command(
         name = "delete",
-        description = "Deletes groups without members, with their committed offsets.",
+        description = "Delete groups that have no members, including their committed offsets.",
         sortOptions = false)
 final class GroupsDeleteCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Their ids.")
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The group ids.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--if-exists", description = "A group that does not exist is no failure.")
+    @Option(names = "--if-exists", description = "Do not fail if a group does not exist.")
     private boolean ifExists;
 
     @Mixin

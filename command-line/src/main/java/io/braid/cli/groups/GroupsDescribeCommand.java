@@ -21,17 +21,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Describes groups: state, members, and for each partition the committed offset, the end and the lag. */
+/** Describes groups: state, members, and the committed offset, log end offset and lag of each partition. */
 @Command(
         name = "describe",
-        description = "Prints state, members, committed offsets and lag of groups.",
+        description = "Show the state, members, committed offsets and lag of groups.",
         sortOptions = false)
 final class GroupsDescribeCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "GROUP", arity = "0..*", description = "Their ids; none: all groups.")
+    @Parameters(paramLabel = "GROUP", arity = "0..*", description = "The group ids. Default: all groups.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "All groups whose ids begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "All groups whose ids start with this prefix.")
     private String prefix = "";
 
     @Mixin
@@ -47,7 +47,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (!names.isEmpty() && !prefix.isEmpty()) {
-            throw CliException.usage("name groups or a --prefix, not both");
+            throw CliException.usage("specify group ids or --prefix, not both");
         }
         try (GroupCatalog groups = GroupCatalog.open(console, options);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
@@ -76,7 +76,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
         return value.map(Object::toString).filter(text -> !text.isEmpty()).orElse("-");
     }
 
-    /** Prints each piece as it comes: a group can have very many partitions and members. */
+    /** Streams its output, because a group can have very many partitions and members. */
     private final class TextPrinter implements GroupCatalog.Visitor {
         private final Progress progress;
 
@@ -110,7 +110,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
         public void onEnd() {}
     }
 
-    /** One object a group, on one line. */
+    /** Prints one JSON object per group, on one line. */
     private final class JsonPrinter implements GroupCatalog.Visitor {
         private final Progress progress;
         private boolean first;

@@ -18,17 +18,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists groups. */
-@Command(name = "list", description = "Prints the groups with their type and state.", sortOptions = false)
+@Command(name = "list", description = "List groups with their type and state.", sortOptions = false)
 final class GroupsListCommand implements Callable<Integer> {
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only groups whose ids begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only groups whose ids start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--state", paramLabel = "STATE", split = ",", description = "Only those, such as Stable or Empty.")
+    @Option(names = "--state", paramLabel = "STATE", split = ",", description = "Only groups in these comma-separated states, such as Stable or Empty.")
     private Set<String> states = new LinkedHashSet<>();
 
-    @Option(names = "--type", paramLabel = "TYPE", split = ",", description = "Only those: classic or consumer.")
+    @Option(names = "--type", paramLabel = "TYPE", split = ",", description = "Only groups of these comma-separated types: classic or consumer.")
     private Set<String> types = new LinkedHashSet<>();
 
     @Mixin
@@ -56,12 +55,12 @@ final class GroupsListCommand implements Callable<Integer> {
     private void check() {
         for (String name : states) {
             if (GroupState.parse(name) == GroupState.UNKNOWN) {
-                throw CliException.usage("--state " + name + " is no state of a group");
+                throw CliException.usage("--state " + name + " is not a valid group state");
             }
         }
         for (String name : types) {
             if (GroupType.parse(name) == GroupType.UNKNOWN) {
-                throw CliException.usage("--type " + name + " is no type of a group");
+                throw CliException.usage("--type " + name + " is not a valid group type");
             }
         }
     }

@@ -27,37 +27,36 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sets committed offsets anew. */
 @Command(
         name = "reset",
         description = {
-            "Sets the committed offsets of a group without members.",
-            "What is outside of a partition's offsets is moved to the nearest that it has."
+            "Reset the committed offsets of a group that has no members.",
+            "An offset that is out of range is replaced by the nearest valid offset."
         },
         sortOptions = false)
 final class GroupsResetCommand implements Callable<Integer> {
 
-    /** Where to go on. */
+    /** The mutually exclusive reset targets. */
     static final class Target {
         @Option(
                 names = "--to",
                 paramLabel = "OFFSET",
                 converter = StartOffset.Converter.class,
-                description = "A number, -N for N before the end, earliest or latest.")
+                description = "Reset to an offset, -N for N records before the end, earliest or latest.")
         private Optional<StartOffset> offset = Optional.empty();
 
         @Option(
                 names = "--to-time",
                 paramLabel = "TIME",
                 description =
-                        "The first record at or after a time, such as 2026-01-31T10:00:00Z; without one, the end.")
+                        "Reset to the first record at or after a time, such as 2026-01-31T10:00:00Z, or to the end if" + " there is no such record.")
         private Optional<String> time = Optional.empty();
 
-        @Option(names = "--shift", paramLabel = "N", description = "So many records on, or back where N is negative.")
+        @Option(names = "--shift", paramLabel = "N", description = "Shift offsets by N records; negative values rewind.")
         private Optional<Long> shift = Optional.empty();
     }
 
-    @Parameters(paramLabel = "GROUP", description = "Its id.")
+    @Parameters(paramLabel = "GROUP", description = "The group id.")
     private String group = "";
 
     @ArgGroup(exclusive = true, multiplicity = "1")
@@ -66,10 +65,10 @@ final class GroupsResetCommand implements Callable<Integer> {
     @Option(
             names = "--topic",
             paramLabel = "TOPIC[:N,N...]",
-            description = "Topics, or some of their partitions. Default: all that have an offset in the group.")
+            description = "A topic to reset, optionally with a list of partitions. Default: all partitions for which" + " the group has a committed offset.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Only prints what would be set.")
+    @Option(names = "--dry-run", description = "Print the new offsets without committing them.")
     private boolean dryRun;
 
     @Mixin
@@ -160,7 +159,7 @@ final class GroupsResetCommand implements Callable<Integer> {
         return to.kind() == StartOffset.Kind.ABSOLUTE ? to.value() : to.in(begin, end);
     }
 
-    /** The partitions that are named, each once. */
+    /** Returns the partitions that {@code --topic} selects, without duplicates. */
     private List<TopicPartition> named() {
         PartitionSet.Builder named = PartitionSet.builder();
         List<String> whole = new ArrayList<>();

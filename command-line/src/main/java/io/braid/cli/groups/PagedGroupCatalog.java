@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Asks for a page at a time, and keeps no more than one of each broker. */
+/** A catalog based on Braid's paged APIs. Holds at most one page per broker in memory. */
 final class PagedGroupCatalog implements GroupCatalog {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NONE = GroupPartitionsResponse.NONE;
@@ -60,7 +60,7 @@ final class PagedGroupCatalog implements GroupCatalog {
         MergedPages.forEach(brokers, Comparator.comparing(Group::id), each);
     }
 
-    /** The coordinator of a group, which may become another one. */
+    /** Sends requests to a group's coordinator, and follows the coordinator if it moves. */
     private final class OneGroup {
         private final String id;
         private int coordinator;
@@ -93,7 +93,7 @@ final class PagedGroupCatalog implements GroupCatalog {
                     GroupPartitionsResponse.class);
         }
 
-        /** Of all partitions, of which the first ones are told. */
+        /** Returns the total lag of the group, fetching only the sums of the pages after the first. */
         long lag(GroupPartitionsResponse first) {
             long lag = first.lag();
             for (TopicPlace next = first.next(); !next.isStart(); ) {
@@ -172,7 +172,7 @@ final class PagedGroupCatalog implements GroupCatalog {
         } while (!next.isStart());
     }
 
-    /** What is not known of a partition is shown so. */
+    /** Always false: unknown values of a partition appear as such in the output. */
     @Override
     public boolean failed() {
         return false;

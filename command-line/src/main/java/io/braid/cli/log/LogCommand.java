@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on the files of logs. */
+/** The {@code braid log} command group. */
 @Command(
         name = "log",
-        description = "Looks into a data directory without a node: prints its logs, or checks them. Changes nothing.",
+        description = "Inspect or verify the logs in a data directory, offline and read-only.",
         synopsisSubcommandLabel = "COMMAND")
 public final class LogCommand {
     private LogCommand() {}

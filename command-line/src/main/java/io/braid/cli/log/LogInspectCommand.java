@@ -20,29 +20,28 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints what is in the files of logs. */
 @Command(
         name = "inspect",
-        description = "Prints checkpoints and segments, and with --entries or one of the filters the entries too.",
+        description = "Print checkpoints and segments, and with --entries or a filter, the entries too.",
         sortOptions = false)
 final class LogInspectCommand implements Callable<Integer> {
 
-    @Option(names = "--entries", description = "The entries of the segments too.")
+    @Option(names = "--entries", description = "Also print the entries of each segment.")
     private boolean entries;
 
     @Option(
             names = "--partition",
             paramLabel = "[TOPIC-ID-]N",
-            description = "Only entries of partition N, of the topic with this id if one is given.")
+            description = "Only entries of partition N, optionally restricted to the topic with this id.")
     private String partition;
 
-    @Option(names = "--from-lsn", paramLabel = "LSN", description = "Only entries from this LSN on.")
+    @Option(names = "--from-lsn", paramLabel = "LSN", description = "Only entries at or after this LSN.")
     private Long fromLsn;
 
-    @Option(names = "--max", paramLabel = "N", description = "At most so many entries.")
+    @Option(names = "--max", paramLabel = "N", description = "Print at most N entries.")
     private Long max;
 
-    @Option(names = "--records", description = "The records of the batches too.")
+    @Option(names = "--records", description = "Also print the records of each batch.")
     private boolean records;
 
     @Mixin
@@ -97,7 +96,7 @@ final class LogInspectCommand implements Callable<Integer> {
                 && (max == null || printed < max);
     }
 
-    /** Prints what passes the filters. */
+    /** Prints the items that match the filters. */
     private final class Printing implements LogVisitor {
         @Override
         public void onCheckpoint(InspectedCheckpoint checkpoint) {

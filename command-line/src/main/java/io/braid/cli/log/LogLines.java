@@ -17,7 +17,10 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Prints what was found in logs: a word and {@code name=value} pairs, or a JSON object with the word as {@code kind}. */
+/**
+ * Prints an item of a log as its kind followed by {@code name=value} pairs, or as a JSON object with a {@code kind}
+ * field.
+ */
 final class LogLines {
     /** Only the size of a larger key or value is printed, because escaping and formatting copy it many times. */
     private static final long MAX_PRINTED_BYTES = Runtime.getRuntime().maxMemory() / 64;
@@ -44,13 +47,13 @@ final class LogLines {
         console.line(text.toString());
     }
 
-    /** Texts with spaces are quoted as in JSON. */
+    /** Quotes a string as in JSON if it is empty or contains spaces, control characters or quotes. */
     private static String plain(Object value) {
         String text = value.toString();
         return text.isEmpty() || text.chars().anyMatch(c -> c <= ' ' || c == '"') ? Json.of(text) : text;
     }
 
-    /** An entry; its checksums were good, or it would not have been found. */
+    /** Prints an entry. Only entries with valid checksums reach this method. */
     void entry(InspectedEntry entry) {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("lsn", entry.lsn());

@@ -13,11 +13,11 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which logs a command reads, and how it says what it finds. */
+/** The options that select the logs to read and the output format; a picocli mixin. */
 final class LogOptions {
     private static final String LOCK_FILE = ".lock";
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "A data directory (log.dirs), or DIR/shards/ID of one.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "A data directory (log.dirs), or a shard directory in it (DIR/shards/ID).")
     private Path directory;
 
     @Option(names = "--shard", paramLabel = "ID", description = "Only this shard.")
@@ -26,32 +26,31 @@ final class LogOptions {
     @Option(
             names = "--force",
             description =
-                    "Read although a node uses the directory. Reading does no harm, but the end of a log that is being "
-                            + "written may look damaged.")
+                    "Read even if a node is using the directory. This is safe, but the tail of a log that is" + " being written may appear corrupt.")
     private boolean force;
 
-    @Option(names = "--json", description = "One JSON object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
     boolean json() {
         return json;
     }
 
-    /** The directories to read. */
+    /** Returns the shard directories to read. */
     List<Path> shards() throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw CliException.usage(directory + " is no directory");
+            throw CliException.usage(directory + " is not a directory");
         }
         List<Path> found = LogInspection.shardDirectories(directory).stream()
                 .filter(path -> shard == null || path.getFileName().toString().equals(String.valueOf(shard)))
                 .toList();
         if (shard != null && found.isEmpty()) {
-            throw CliException.failed(directory + " has no files of shard " + shard);
+            throw CliException.failed(directory + " has no files for shard " + shard);
         }
         return found;
     }
 
-    /** The data directory that the files belong to, as far as that can be told. */
+    /** Returns the data directory that contains the files, if it can be determined. */
     Optional<Path> dataDirectory() {
         Path absolute = directory.toAbsolutePath().normalize();
         if (Files.isDirectory(absolute.resolve("shards"))) {
@@ -63,9 +62,8 @@ final class LogOptions {
     }
 
     /**
-     * Keeps nodes from the directory while it is read, unless that was not wanted.
-     *
-     * @param work what is done meanwhile
+     * Runs the work while holding the directory lock, so that no node can start meanwhile. {@code --force} skips the
+     * lock.
      */
     void locked(Work work) throws IOException {
         Optional<Path> lock =
@@ -76,14 +74,13 @@ final class LogOptions {
         }
         try (FileChannel channel = FileChannel.open(lock.get(), StandardOpenOption.WRITE)) {
             if (!isFree(channel)) {
-                throw CliException.failed(dataDirectory().orElseThrow()
-                        + " is in use by a node; stop it, or read all the same with --force");
+                throw CliException.failed(dataDirectory().orElseThrow() + " is in use by a node; stop the node, or use --force to read anyway");
             }
             work.run();
         }
     }
 
-    /** Takes the lock if it is free; it is held until the channel is closed. */
+    /** Tries to acquire the lock, which is then held until the channel is closed. */
     private static boolean isFree(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null;
@@ -92,7 +89,7 @@ final class LogOptions {
         }
     }
 
-    /** What reads the files. */
+    /** An action that reads the files. */
     interface Work {
         void run() throws IOException;
     }

@@ -19,12 +19,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Checks the files of logs. */
 @Command(
         name = "verify",
         description =
-                "Reads every byte of the logs, checks all checksums and that segments, indexes and checkpoints agree. "
-                        + "Prints each problem in a line and exits with 1 if there is one.",
+                "Read the logs in full, verify all checksums, and check that segments, indexes and" + " checkpoints are consistent. Prints one line per problem, and exits with 1 if there are any.",
         sortOptions = false)
 final class LogVerifyCommand implements Callable<Integer> {
 
@@ -96,7 +94,7 @@ final class LogVerifyCommand implements Callable<Integer> {
         console.line(Json.of(line));
     }
 
-    /** Counts what is whole, and prints what is not. */
+    /** Counts segments and prints problems. */
     private final class Counting implements LogVisitor {
         @Override
         public void onSegment(InspectedSegment segment) {

@@ -9,7 +9,7 @@ import io.braid.cli.console.CliException;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/** Starts the real node. */
+/** Starts a real {@code BraidNode}. */
 public final class BraidNodeLauncher implements NodeLauncher {
 
     @Override
@@ -41,7 +41,7 @@ public final class BraidNodeLauncher implements NodeLauncher {
             node.close();
         }
 
-        /** In an orderly end Ratis reports peers that still call as errors, with a stack trace each. */
+        /** During a clean shutdown, Ratis logs an error with a stack trace for every peer that still calls. */
         private static void silenceRatis() {
             if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
                 loggers.getLoggerList().stream()

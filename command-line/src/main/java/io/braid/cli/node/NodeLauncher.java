@@ -7,28 +7,28 @@ import java.util.Optional;
 @FunctionalInterface
 public interface NodeLauncher {
 
-    /** A node that serves. */
+    /** A running node. */
     interface Running extends AutoCloseable {
 
         /**
-         * What is printed once it serves.
+         * Returns the line to print once the node is ready.
          *
-         * @param startedMs when the process started, in ms since 1970
+         * @param startedMs the start time of the process, in milliseconds since the epoch
          */
         String readyLine(long startedMs);
 
-        /** Waits until the node has stopped; why it had to, unless it was closed. */
+        /** Waits until the node has stopped. Returns the reason if it failed, or empty if it was closed. */
         Optional<String> awaitStopped() throws InterruptedException;
 
-        /** Stops it in order; blocks until it has. */
+        /** Shuts the node down cleanly and waits until it has stopped. */
         @Override
         void close();
     }
 
     /**
-     * Returns when the node serves. An interrupt makes it give up.
+     * Starts a node and waits until it is ready. An interrupt aborts the start.
      *
-     * @throws CliException why it does not start, in one line
+     * @throws CliException with a one-line reason if the node cannot start
      */
     Running start(NodeConfig config);
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node until the process is told to stop. */
+/** Runs a node until it fails or the process receives a stop signal. */
 public final class NodeProcess {
     private final Console console;
     private final NodeLauncher launcher;
@@ -54,7 +54,7 @@ public final class NodeProcess {
         return ExitCode.DONE;
     }
 
-    /** The configuration; null when it has problems, which are printed. */
+    /** Returns the configuration, or prints its problems and returns null. */
     private NodeConfig config(StartArguments arguments) {
         NodeConfigSources sources = new NodeConfigSources();
         try {
@@ -66,7 +66,7 @@ public final class NodeProcess {
         }
         Map<String, String> settings = new LinkedHashMap<>(arguments.settings());
         if (arguments.data() != null && settings.putIfAbsent(NodeKeys.LOG_DIRS.name(), arguments.data()) != null) {
-            throw CliException.usage("give --data or --set log.dirs, not both");
+            throw CliException.usage("specify --data or --set log.dirs, not both");
         }
         sources.environment(System.getenv()).settings(settings).systemProperties(System.getProperties());
         try {

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * Tells systemd that the node serves, if a service of {@code Type=notify} has started it. Its socket takes datagrams, which Java does
- * not send by such sockets, so systemd's own command does it.
+ * Notifies systemd that the node is ready, if it runs as a {@code Type=notify} service. The notification socket is a
+ * Unix datagram socket, which Java does not support, so this class runs {@code systemd-notify}.
  */
 final class ServiceManager {
     private static final String SOCKET = "NOTIFY_SOCKET";
@@ -24,11 +24,11 @@ final class ServiceManager {
                     .start();
             var unused = telling.onExit().thenAccept(ended -> {
                 if (ended.exitValue() != 0) {
-                    console.error("systemd-notify failed: systemd does not know that the node serves");
+                    console.error("cannot notify systemd that the node is ready: systemd-notify failed");
                 }
             });
         } catch (IOException e) {
-            console.error("systemd does not know that the node serves: " + e.getMessage());
+            console.error("cannot notify systemd that the node is ready: " + e.getMessage());
         }
     }
 }

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What {@code start} is told on the command line.
+ * The arguments of {@code braid start}.
  *
- * @param file of the configuration, or null
- * @param settings keys that win over the file
- * @param data directory of the data, or null
+ * @param file the configuration file, or null
+ * @param settings keys that override the file
+ * @param data the data directory, or null
  */
 public record StartArguments(Path file, Map<String, String> settings, String data) {
 
     /**
-     * Reads the arguments of a node that is started as usual. Picocli takes a quarter of the time that a node needs to start, so it is
-     * loaded for everything else only: help, wrong usage, and other ways to write the same.
+     * Parses the common form of {@code braid start} without picocli, which would take a quarter of the node's startup
+     * time. Returns empty for everything else: help, usage errors and alternative spellings.
      */
     public static Optional<StartArguments> plain(String... arguments) {
         if (arguments.length % 2 == 0 || !arguments[0].equals("start")) {

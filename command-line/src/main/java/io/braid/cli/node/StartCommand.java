@@ -8,11 +8,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs a node in the foreground until it is told to stop. */
 @Command(
         name = "start",
         description =
-                "Starts a node in the foreground. SIGTERM and Ctrl-C stop it in order; a second one stops it at once.",
+                "Start a node in the foreground. SIGTERM or Ctrl-C shuts it down cleanly; a second signal" + " stops it immediately.",
         sortOptions = false)
 public final class StartCommand implements Callable<Integer> {
 
@@ -22,13 +21,13 @@ public final class StartCommand implements Callable<Integer> {
             description = "Properties file; its keys: docs/reference/configuration.md.")
     private Path file;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets a key; wins over the file.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a configuration key, overriding the file.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Directory of the data; short for --set log.dirs=DIR. Default: ./braid-data.")
+            description = "The data directory. Same as --set log.dirs=DIR. Default: ./braid-data.")
     private String data;
 
     private final Console console;

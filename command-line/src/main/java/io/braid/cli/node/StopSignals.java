@@ -6,15 +6,16 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * SIGTERM, SIGINT and SIGHUP as an event. A shutdown hook would not do: it cannot make the exit code 0, and runs beside
- * the main thread. {@code sun.misc.Signal} is supported (module jdk.unsupported), but a compiler that treats warnings as
- * errors refuses to name it, so it is reached by reflection; on a JVM without it signals do what they do by default.
+ * Handles SIGTERM, SIGINT and SIGHUP. A shutdown hook is not enough: it cannot set the exit code to 0, and it runs
+ * concurrently with the main thread. {@code sun.misc.Signal} is supported (module jdk.unsupported), but referring to it
+ * causes a warning that the build treats as an error, so it is accessed by reflection. On a JVM without it, signals
+ * keep their default behavior.
  */
 final class StopSignals {
 
     private StopSignals() {}
 
-    /** Calls {@code onStop} at the first signal, on a thread of the JVM; the second ends the process at once. */
+    /** Calls {@code onStop} on a JVM thread at the first signal. A second signal halts the process immediately. */
     static void onStop(Runnable onStop) {
         AtomicBoolean stopping = new AtomicBoolean();
         for (String signal : new String[] {"TERM", "INT", "HUP"}) {

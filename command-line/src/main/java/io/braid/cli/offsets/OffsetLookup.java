@@ -26,8 +26,9 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Where logs of partitions begin and end, and what is where in them. By Braid's own client: Kafka's takes the metadata of whole topics
- * for it, however large they are. That is used where there are settings for it. Used by one thread; methods block.
+ * Looks up log start offsets, log end offsets and offsets by timestamp. Prefers Braid's own client, because Kafka's
+ * fetches the metadata of entire topics, however large; Kafka's is used only if the options require it. Confined to one
+ * thread; methods block.
  */
 public final class OffsetLookup implements AutoCloseable {
     public static final long LATEST = -1;
@@ -35,7 +36,7 @@ public final class OffsetLookup implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final Admin admin; // null when Braid's client is used, which is null otherwise
+    private final Admin admin; // null if Braid's client is used; otherwise cluster and consumer are null
     private final ClusterClient cluster;
     private final Consumer<byte[], byte[]> consumer;
     private final Map<String, OptionalInt> partitionCounts = new HashMap<>();
@@ -64,11 +65,12 @@ public final class OffsetLookup implements AutoCloseable {
     }
 
     /**
-     * An offset in each partition.
+     * Returns an offset for each partition.
      *
-     * @param at {@link #LATEST}, {@link #EARLIEST}, or a timestamp, whose first record at or after it is meant: negative where there is
-     *     none
-     * @param failed told of partitions that cannot be asked, such as those of a deleted topic; they are left out
+     * @param at {@link #LATEST}, {@link #EARLIEST}, or a timestamp to find the first record at or after it; the
+     *     offset is negative if there is no such record
+     * @param failed receives the partitions that cannot be queried, such as those of a deleted topic; the result
+     *     omits them
      */
     public Map<TopicPartition, Long> of(
             Collection<TopicPartition> partitions, long at, BiConsumer<TopicPartition, Throwable> failed) {
@@ -94,7 +96,7 @@ public final class OffsetLookup implements AutoCloseable {
         return admin == null ? ViewShifts.shift(cluster, IsolationLevel.READ_UNCOMMITTED, offsets, records) : Map.of();
     }
 
-    /** The client would wait for topics that do not exist. */
+    /** Filters out missing partitions, because the client would wait for their topics to be created. */
     private List<TopicPartition> existing(
             Collection<TopicPartition> partitions, BiConsumer<TopicPartition, Throwable> failed) {
         Map<String, CompletableFuture<OptionalInt>> asked = new HashMap<>();

@@ -4,7 +4,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Where in a partition to start: an offset, so many records before the end, the beginning, or the end. Immutable.
+ * A start position in a partition: an absolute offset, a number of records before the end, the beginning or the end.
+ * Immutable.
  */
 public record StartOffset(Kind kind, long value) {
 
@@ -18,7 +19,7 @@ public record StartOffset(Kind kind, long value) {
     public static final StartOffset EARLIEST = new StartOffset(Kind.EARLIEST, 0);
     public static final StartOffset LATEST = new StartOffset(Kind.LATEST, 0);
 
-    /** Reads {@code earliest}, {@code latest}, {@code N} or {@code -N}. */
+    /** Parses {@code earliest}, {@code latest}, {@code N} or {@code -N}. */
     public static final class Converter implements ITypeConverter<StartOffset> {
         @Override
         public StartOffset convert(String text) {
@@ -32,25 +33,25 @@ public record StartOffset(Kind kind, long value) {
                 long value = Long.parseLong(text);
                 return value < 0 ? new StartOffset(Kind.FROM_END, -value) : new StartOffset(Kind.ABSOLUTE, value);
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("must be an offset, -N for N before the end, earliest or latest");
+                throw new TypeConversionException("must be an offset, -N for N records before the end, earliest or latest");
             }
         }
     }
 
-    /** Whether one must know where a partition begins to say what it means there. */
+    /** Returns whether resolving this position requires the log start offset. */
     public boolean needsBeginning() {
         return kind != Kind.LATEST;
     }
 
-    /** Whether a partition may have no such offset. */
+    /** Returns whether this position can be out of range. */
     public boolean mayBeOutside() {
         return kind == Kind.ABSOLUTE;
     }
 
     /**
-     * The offset that it means in one partition.
+     * Resolves this position for a partition with the given start and end offsets.
      *
-     * @throws IllegalArgumentException when the partition has no such offset
+     * @throws IllegalArgumentException if the offset is out of range
      */
     public long in(long beginning, long end) {
         return switch (kind) {
@@ -60,7 +61,7 @@ public record StartOffset(Kind kind, long value) {
             case ABSOLUTE -> {
                 if (value < beginning || value > end) {
                     throw new IllegalArgumentException(
-                            "offset " + value + " is outside of " + beginning + " to " + end);
+                            "offset " + value + " is outside the range " + beginning + " to " + end);
                 }
                 yield value;
             }

@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Moves offsets in views by a number of records. A view's offsets have gaps, so only the partition leader can do that. Used by one thread for one
- * operation; blocks.
+ * Moves offsets in views by a number of records. A view's offsets have gaps, so only the partition leader can do that.
+ * Each instance serves one blocking operation on one thread.
  */
 public final class ViewShifts {
     /** The first version of ListOffsets with tagged fields. */
@@ -48,7 +48,7 @@ public final class ViewShifts {
     /**
      * Returns the shifted offsets of the partitions that belong to views; other partitions are omitted.
      *
-     * @param records negative values move backwards
+     * @param records the number of records to move by; negative values move backward
      */
     public static Map<TopicPartition, Long> shift(
             ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> offsets, long records) {

@@ -43,7 +43,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Talks to brokers in the requests of operators. Blocks; used by one thread. */
+/** A client for the operator API of brokers. Confined to one thread; methods block. */
 public final class OperatorClient implements AutoCloseable {
     private static final short VERSION = 0;
 
@@ -51,7 +51,7 @@ public final class OperatorClient implements AutoCloseable {
     private final Duration timeout;
     private final ClientSecurity security;
     private final List<HostPort> brokers;
-    private int next; // of the brokers, when another is needed
+    private int next; // the index of the next broker to connect to
     private ProtocolClient atHand;
     private final Map<Integer, ProtocolClient> byBroker = new HashMap<>();
 
@@ -63,9 +63,9 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /**
-     * Connects to the first of the brokers that can be reached.
+     * Connects to the first reachable broker.
      *
-     * @throws IOException none can; with one line
+     * @throws IOException with a one-line message if no broker is reachable
      */
     public static OperatorClient connect(List<HostPort> brokers, Duration timeout, ClientSecurity security)
             throws IOException, InterruptedException {
@@ -81,7 +81,7 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     private void connectToNext() throws IOException, InterruptedException {
-        IOException problem = new IOException("no broker is named");
+        IOException problem = new IOException("no broker is specified");
         for (int tries = 0; tries < brokers.size(); tries++) {
             HostPort broker = brokers.get(next);
             next = (next + 1) % brokers.size();
@@ -89,7 +89,7 @@ public final class OperatorClient implements AutoCloseable {
                 atHand = connect(broker.host(), broker.port());
                 return;
             } catch (IOException e) {
-                // What the network layer adds is the address, which is named already.
+                // The network layer appends the address, which the message already contains.
                 problem = new IOException(e.getMessage().replaceFirst(": /[^ ]*$", ""), e);
             }
         }
@@ -112,16 +112,19 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /**
-     * Brokers, pools and shards.
+     * Describes the brokers, pools and shards.
      *
-     * @param topic whose pools are to be shown with all topics in them; "" for none
+     * @param topic a topic whose pools should be returned with all their topics, or "" for none
      */
     public DescribeShardsResponse describe(String topic) throws IOException, InterruptedException {
         return checked(
                 ask(OperatorApis.DESCRIBE_SHARDS, new DescribeShardsRequest(topic), DescribeShardsResponse.class));
     }
 
-    /** What each running broker holds, by broker and shard; a broker that does not answer is left out. */
+    /**
+     * Returns the status of each replica on the unfenced brokers, by broker id and shard id. Omits brokers that do not
+     * respond.
+     */
     Map<Integer, Map<Integer, ShardStatus>> stats(DescribeShardsResponse cluster)
             throws IOException, InterruptedException {
         Map<Integer, Map<Integer, ShardStatus>> stats = new TreeMap<>();
@@ -145,7 +148,7 @@ public final class OperatorClient implements AutoCloseable {
                     checked(ask(OperatorApis.SHARD_STATS, new ShardStatsRequest(broker), ShardStatsResponse.class));
             return answer.brokerId() == broker ? Optional.of(byShard(answer)) : Optional.empty();
         } catch (IOException e) {
-            return Optional.empty(); // it may have stopped a moment ago
+            return Optional.empty(); // the broker may have just stopped
         }
     }
 
@@ -166,23 +169,23 @@ public final class OperatorClient implements AutoCloseable {
                     checked(ask(client, OperatorApis.SHARD_STATS, new ShardStatsRequest(), ShardStatsResponse.class));
             return Optional.of(byShard(answer));
         } catch (IOException e) {
-            // It may have stopped a moment ago; what it holds is shown as unknown. Its host may come back without
-            // ending the connection.
+            // The broker may have just stopped, so its replicas are shown as unknown. Drop the connection: the host
+            // may come back without closing it.
             Optional.ofNullable(byBroker.remove(broker)).ifPresent(ProtocolClient::close);
             return Optional.empty();
         }
     }
 
-    /** Why a broker may not be stopped now. */
+    /** Returns the reasons why a broker cannot be stopped safely now. */
     public List<RestartCheck.Reason> restartCheck(int brokerId) throws IOException, InterruptedException {
         return checked(ask(OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
                 .reasons();
     }
 
     /**
-     * Has a command carried out.
+     * Submits a command to the controller.
      *
-     * @throws IOException it was refused as a whole; with one line
+     * @throws IOException with a one-line message if the entire command is rejected
      */
     public CommandResult submit(Command command) throws IOException, InterruptedException {
         byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
@@ -202,7 +205,10 @@ public final class OperatorClient implements AutoCloseable {
         return answer;
     }
 
-    /** Asks the broker at hand; when it does not answer, the others. Who commands the same twice gets the same. */
+    /**
+     * Sends a request to the current broker, and fails over to the others if it does not respond. Commands are
+     * idempotent, so a retry is safe.
+     */
     private <T extends ApiMessage> T ask(short api, ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
@@ -229,7 +235,7 @@ public final class OperatorClient implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException(Failure.oneLine(e), e);
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + timeout.toSeconds() + " s", e);
+            throw new IOException("no response within " + timeout.toSeconds() + " s", e);
         }
     }
 

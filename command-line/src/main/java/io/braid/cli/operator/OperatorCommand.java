@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 
-/** What the commands of operators have in common. */
+/** Base class of the commands that use the operator API. */
 public abstract class OperatorCommand implements Callable<Integer> {
     @Mixin
     private OperatorOptions options = new OperatorOptions();
@@ -30,10 +30,10 @@ public abstract class OperatorCommand implements Callable<Integer> {
         return options.call(console, this::run);
     }
 
-    /** Looks at the options before anybody is asked; throws a {@link CliException} when they make no sense. */
+    /** Validates the options before connecting. Throws a {@link CliException} if they are invalid. */
     protected void check() {}
 
-    /** Does it; the exit code. */
+    /** Runs the command and returns its exit code. */
     protected abstract int run(OperatorClient client) throws IOException, InterruptedException;
 
     protected boolean json() {
@@ -44,7 +44,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
         console.line(line);
     }
 
-    /** Lets the reader see what was printed so far. */
+    /** Flushes standard output. */
     public void flush() {
         console.flush();
     }
@@ -53,7 +53,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
         console.error(line);
     }
 
-    /** Prints one object. */
+    /** Prints one object as JSON or as {@code key=value} pairs. */
     public void print(Map<String, Object> line) {
         console.line(
                 options.json()
@@ -69,7 +69,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
                 : String.valueOf(value);
     }
 
-    /** Prints what became of one broker. */
+    /** Prints the outcome of a change to a broker. */
     protected void outcome(String what, int broker) {
         if (json()) {
             Map<String, Object> line = new LinkedHashMap<>();
@@ -81,7 +81,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints the items that failed; the exit code. */
+    /** Prints the failed items and returns the exit code. */
     protected int failures(CommandResult result) {
         int code = ExitCode.DONE;
         for (CommandResult.Item item : result.items()) {

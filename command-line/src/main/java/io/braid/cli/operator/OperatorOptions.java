@@ -13,7 +13,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which brokers an operator's command talks to, and how it prints. */
+/** The connection and output options of an operator command; a picocli mixin. */
 final class OperatorOptions {
 
     @Mixin
@@ -23,30 +23,30 @@ final class OperatorOptions {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "How long to wait for an answer. Default: 10.")
+            description = "How long to wait for a response. Default: 10.")
     private int timeoutSeconds;
 
     @Mixin
     private SecurityOptions security = new SecurityOptions();
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
     boolean json() {
         return json;
     }
 
-    /** What is done with the cluster. */
+    /** An action that uses the client. */
     @FunctionalInterface
     interface Work {
         int with(OperatorClient client) throws IOException, InterruptedException;
     }
 
     /**
-     * Does something with the cluster.
+     * Connects to the cluster and runs the work.
      *
      * @return the exit code
-     * @throws CliException when it refuses, or does not answer
+     * @throws CliException if the cluster rejects a request or does not respond
      */
     int call(Console console, Work work) throws InterruptedException {
         if (timeoutSeconds < 1) {
@@ -61,7 +61,9 @@ final class OperatorOptions {
         }
     }
 
-    /** Brokers hang up on those who talk to them in the wrong way, which says little. */
+    /**
+     * Diagnoses a security mismatch. In that case brokers just close the connection, which does not reveal the cause.
+     */
     private Optional<String> mismatch() {
         return brokers().stream()
                 .flatMap(broker -> security.mismatch(broker, Map.of()).stream())

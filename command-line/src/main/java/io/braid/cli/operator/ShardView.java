@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The cluster's shards at two moments, and what follows from the difference. Immutable. */
+/** Two samples of the cluster's shards, and the rates derived from them. Immutable. */
 public final class ShardView {
     private static final double NS = 1e9;
 
@@ -51,12 +51,12 @@ public final class ShardView {
         return cluster.image();
     }
 
-    /** What a broker holds of a shard, if it said so. */
+    /** Returns the status of a replica, if its broker reported one. */
     private static Optional<ShardStatus> of(Map<Integer, Map<Integer, ShardStatus>> at, int broker, int shard) {
         return Optional.ofNullable(at.getOrDefault(broker, Map.of()).get(shard));
     }
 
-    /** Bytes of a shard's log where it is largest. */
+    /** Returns the size of the shard's largest replica. */
     public long bytes(ShardImage shard) {
         return shard.replicas().stream()
                 .flatMap(id -> of(now, id, shard.id()).stream())
@@ -65,7 +65,7 @@ public final class ShardView {
                 .orElse(0);
     }
 
-    /** Bytes a second that its leader appended between the looks. */
+    /** Returns the bytes per second that the leader appended between the two samples. */
     double rate(ShardImage shard) {
         Optional<ShardStatus> then = of(before, shard.leader(), shard.id());
         Optional<ShardStatus> last = of(now, shard.leader(), shard.id());
@@ -74,14 +74,14 @@ public final class ShardView {
                 : Math.max(0, last.get().appendedBytes() - then.get().appendedBytes()) / seconds;
     }
 
-    /** For plans. */
+    /** Returns the load of each shard, as input for the balancer. */
     public Map<Integer, ShardLoad> loads() {
         Map<Integer, ShardLoad> loads = new HashMap<>();
         image().shards().forEach(shard -> loads.put(shard.id(), new ShardLoad(bytes(shard), rate(shard))));
         return loads;
     }
 
-    /** One shard for printing. */
+    /** Returns the output fields of a shard. */
     public Map<String, Object> line(ShardImage shard) {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("shard", shard.id());
@@ -102,7 +102,10 @@ public final class ShardView {
         return line;
     }
 
-    /** Entries that the added replica furthest behind has of those that the leader has, and when it will have them all. */
+    /**
+     * Adds the progress of the slowest new replica, as a percentage of the leader's entries, and the estimated time
+     * until it catches up.
+     */
     private void progress(ShardImage shard, Map<String, Object> line) {
         Optional<ShardStatus> leader = of(now, shard.leader(), shard.id());
         if (leader.isEmpty() || shard.adding().isEmpty()) {
@@ -125,12 +128,12 @@ public final class ShardView {
         }
     }
 
-    /** Shards by what the command line names: all of them, or those with the ids. */
+    /** Returns the shards with the given ids, or all shards if the list is empty. */
     public List<ShardImage> shards(List<Integer> ids) {
         return ids.isEmpty()
                 ? image().shards()
                 : ids.stream()
-                        .map(id -> image().shard(id).orElseThrow(() -> CliException.failed("there is no shard " + id)))
+                        .map(id -> image().shard(id).orElseThrow(() -> CliException.failed("shard " + id + " does not exist")))
                         .toList();
     }
 }

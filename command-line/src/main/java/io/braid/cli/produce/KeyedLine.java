@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A line as a record: its key, which may be missing, and its value. The arrays are not copied.
+ * An input line split into a record key and value. The arrays are not copied.
  *
  * @param key null for a record without a key
  */
@@ -12,10 +12,10 @@ import java.util.Arrays;
 record KeyedLine(byte[] key, byte[] value) {
 
     /**
-     * Cuts a line at the first separator.
+     * Splits a line at the first separator.
      *
-     * @param separator empty for "the whole line is the value"
-     * @throws IllegalArgumentException when the separator is not in the line
+     * @param separator empty if the entire line is the value
+     * @throws IllegalArgumentException if the line does not contain the separator
      */
     static KeyedLine cut(byte[] line, byte[] separator) {
         if (separator.length == 0) {

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Sends lines as records and stops at the first that fails. Confined to one thread, but for the acknowledgements, which
- * come on the client's.
+ * Sends lines as records and stops at the first failure. Confined to one thread, except that acknowledgments arrive on
+ * the client's thread.
  */
 final class LineProducer {
 
@@ -30,13 +30,15 @@ final class LineProducer {
     private final OptionalInt partition;
     private final byte[] separator;
     private final AtomicReference<Refusal> refusal = new AtomicReference<>();
-    private final Map<Integer, Range> acknowledged = new TreeMap<>(); // of the client's thread until it is flushed
+    private final Map<Integer, Range> acknowledged = new TreeMap<>(); // owned by the client's thread until the flush
     private long records;
     private long bytes;
 
     /**
-     * @param flush waits until the outcome of everything before is told
-     * @param separator between key and value; empty for lines without a key
+     * Creates a producer of lines.
+     *
+     * @param flush waits until all earlier sends have completed
+     * @param separator the separator between key and value, or empty for lines without a key
      */
     LineProducer(RecordSender sender, Runnable flush, String topic, Optional<Integer> partition, byte[] separator) {
         this.sender = sender;
@@ -47,9 +49,9 @@ final class LineProducer {
     }
 
     /**
-     * Sends every line and waits for the acknowledgements.
+     * Sends every line and waits for the acknowledgments.
      *
-     * @throws CliException when a record was not acknowledged; some of those before and after it may have been
+     * @throws CliException if a record was not acknowledged; some earlier and later records may have been written
      */
     void sendAll(LineReader lines) throws IOException {
         for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
@@ -103,12 +105,12 @@ final class LineProducer {
         return records;
     }
 
-    /** Of the lines, without their newlines. */
+    /** Returns the total size of the lines, excluding newlines. */
     long bytes() {
         return bytes;
     }
 
-    /** What was written where; after {@link #sendAll}. */
+    /** Returns the totals and the offset range written to each partition. Call it after {@link #sendAll}. */
     Map<String, Object> summary() {
         Map<String, Object> partitions = new LinkedHashMap<>();
         acknowledged.forEach((id, range) -> {

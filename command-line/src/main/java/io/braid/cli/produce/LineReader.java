@@ -6,9 +6,8 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Cuts a stream of bytes into lines at each {@code \n}, and at nothing else: no byte is decoded, dropped or added. What
- * follows the last {@code \n} is a line too, unless it is empty; so a stream ends its last line or does not, with the
- * same result. Confined to one thread.
+ * Splits a byte stream into lines at each {@code \n}, without decoding, dropping or adding any other byte. Bytes after
+ * the last {@code \n} form a final line, so a trailing newline makes no difference. Confined to one thread.
  */
 final class LineReader {
 
@@ -27,9 +26,9 @@ final class LineReader {
     }
 
     /**
-     * The next line without its {@code \n}; empty at the end of the stream. Blocks until there is one.
+     * Blocks for the next line and returns it without its {@code \n}, or returns empty at the end of the stream.
      *
-     * @throws IOException when the stream fails, or a line is longer than the limit
+     * @throws IOException if the stream fails or a line exceeds the limit
      */
     Optional<byte[]> next() throws IOException {
         ByteArrayOutputStream line = null;

@@ -21,14 +21,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the lines of standard input to a topic. */
 @Command(
         name = "produce",
         description = {
-            "Writes each line of standard input to a topic as a record, byte for byte.",
-            "A line ends at a newline, which is not part of the record; a last line without one is a record too."
-                    + " Lines without a key are spread over the partitions: a file comes back in order from a topic of"
-                    + " one partition, or with --partition.",
+            "Write each line of standard input to a topic as one record, unmodified.",
+            "The newline is not part of the record, and the last line does not need one. Lines without a" + " key are spread across the partitions, so to keep their order, use --partition or a topic" + " with one partition.",
             "Text that starts with a byte order mark (UTF-8 or UTF-16) is converted to UTF-8, without the mark and"
                     + " without carriage returns before newlines. Bytes that are not text are stored unchanged. Use --raw"
                     + " for binary data, which can resemble marked text."
@@ -42,42 +39,41 @@ public final class ProduceCommand implements Callable<Integer> {
     private static final int BATCH_BYTES = 128 << 10;
     private static final int MAX_BLOCK_MS = 15_000;
 
-    @Parameters(paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String topic = "";
 
     @Option(
             names = "--key-separator",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "Text between key and value of each line, such as :. Default: lines have no key.")
+            description = "The separator between key and value in each line, such as ':'. Default: lines have no key.")
     private String keySeparator;
 
     @Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
     private boolean raw;
 
-    @Option(names = "--partition", paramLabel = "N", description = "Partition. Default: by key, or spread.")
+    @Option(names = "--partition", paramLabel = "N", description = "The partition to write to. Default: chosen by key, or spread across partitions for lines" + " without a key.")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(
             names = "--if-end-is",
             paramLabel = "OFFSET",
             description =
-                    "Write all lines together, and only if their partition ends at this offset: if nobody has written there"
-                            + " since you read up to it.")
+                    "Write all lines atomically, and only if the partition's end offset is OFFSET, that is, if" + " nobody has written since you read up to it.")
     private Optional<Long> end = Optional.empty();
 
     @Option(
             names = "--acks",
             paramLabel = "0|1|all",
             defaultValue = "all",
-            description = "Replicas that must have a record. Default: ${DEFAULT-VALUE}.")
+            description = "The acknowledgments to wait for: none, the leader, or all in-sync replicas. Default:" + " ${DEFAULT-VALUE}.")
     private String acks;
 
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
             defaultValue = "none",
-            description = "none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
+            description = "The compression codec: none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
     private String compression;
 
     @Mixin
@@ -95,7 +91,7 @@ public final class ProduceCommand implements Callable<Integer> {
         InputStream in = raw ? console.in() : MarkedText.of(console.in(), MAX_LINE_BYTES);
         LineReader lines = new LineReader(in, MAX_LINE_BYTES);
         if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
-            throw CliException.usage("--if-end-is takes an offset, 0 or more, and --acks all");
+            throw CliException.usage("--if-end-is requires a non-negative offset and --acks all");
         }
         try (Producer<byte[], byte[]> producer = producer()) {
             Optional<TogetherSender> together =

@@ -3,13 +3,13 @@ package io.braid.cli.produce;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.SendCallback;
 
-/** Takes records for a cluster. Used by one thread. */
+/** Sends records to a cluster. Confined to one thread. */
 @FunctionalInterface
 interface RecordSender {
     /**
-     * Begins to send.
+     * Sends a record asynchronously.
      *
-     * @param callback hears of the outcome on a thread of the client's, or on this one when the record was not even begun
+     * @param callback invoked on a client thread, or on the calling thread if the send fails immediately
      */
     void send(ProducerRecord<byte[], byte[]> record, SendCallback callback);
 }

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
-/** Keeps all records until the end, and sends them together if their partition ends at an offset. Confined to one thread. */
+/**
+ * Buffers all records and sends them as one conditional append, which succeeds only if the partition ends at the
+ * expected offset. Confined to one thread.
+ */
 final class TogetherSender implements RecordSender {
     private final Producer<byte[], byte[]> producer;
     private final long end;
@@ -20,7 +23,11 @@ final class TogetherSender implements RecordSender {
     private final List<SendCallback> callbacks = new ArrayList<>();
     private long bytes;
 
-    /** @param maxBytes of all records; more could not be sent together */
+    /**
+     * Creates a sender.
+     *
+     * @param maxBytes the maximum total size of the records that one append can hold
+     */
     TogetherSender(Producer<byte[], byte[]> producer, long end, long maxBytes) {
         this.producer = producer;
         this.end = end;
@@ -31,13 +38,13 @@ final class TogetherSender implements RecordSender {
     public void send(ProducerRecord<byte[], byte[]> record, SendCallback callback) {
         bytes += record.value().length;
         if (bytes > maxBytes) {
-            throw new IllegalArgumentException("records that are written together have at most " + maxBytes + " bytes");
+            throw new IllegalArgumentException("the records of a conditional append must not exceed " + maxBytes + " bytes");
         }
         records.add(record);
         callbacks.add(callback);
     }
 
-    /** Sends what there is, and waits until its outcome was told. */
+    /** Sends the buffered records and waits for the outcome. */
     void flush() {
         if (records.isEmpty()) {
             return;

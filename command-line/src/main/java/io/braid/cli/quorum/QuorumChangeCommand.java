@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** What the three commands that change the quorum have in common: one request, one line. */
+/** Base class of the commands that change the quorum with one request and print the outcome. */
 abstract class QuorumChangeCommand implements Callable<Integer> {
 
     @Mixin
@@ -41,7 +41,7 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    /** {@code id@host:port} or {@code id@host:port:raft-port}. */
+    /** Parses {@code id@host:port} or {@code id@host:port:raft-port}. */
     static QuorumVoter address(String text) {
         try {
             return QuorumVoter.parse(text);
@@ -59,20 +59,18 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
                 return id;
             }
         } catch (NumberFormatException e) {
-            // the message below says what is allowed
+            // The message below states the expected format.
         }
         throw CliException.usage("must be a node id, not " + text);
     }
 
-    /** Adds a controller. */
     @Command(
             name = "add",
-            description = "Makes a node a controller. Then start it with an empty metadata directory and itself in"
-                    + " controller.quorum.voters.",
+            description = "Add a controller to the quorum. Then start it with an empty metadata directory and with its" + " own address in controller.quorum.voters.",
             sortOptions = false)
     static final class Add extends QuorumChangeCommand {
 
-        @Parameters(paramLabel = "ID@HOST:PORT[:RAFT-PORT]", description = "As in controller.quorum.voters.")
+        @Parameters(paramLabel = "ID@HOST:PORT[:RAFT-PORT]", description = "The controller, in the format of controller.quorum.voters.")
         private String controller;
 
         Add(Console console) {
@@ -89,14 +87,13 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
         }
     }
 
-    /** Removes a controller. */
     @Command(
             name = "remove",
-            description = "Takes a controller out of the quorum, whether it runs or not.",
+            description = "Remove a controller from the quorum, whether or not it is running.",
             sortOptions = false)
     static final class Remove extends QuorumChangeCommand {
 
-        @Parameters(paramLabel = "ID", description = "Its node id.")
+        @Parameters(paramLabel = "ID", description = "The controller's node id.")
         private String controller;
 
         Remove(Console console) {
@@ -109,17 +106,15 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
         }
     }
 
-    /** Replaces a controller. */
     @Command(
             name = "replace",
-            description = "Lets a controller that lost its disk come back with an empty metadata directory, here or at"
-                    + " another address. It must not be running.",
+            description = "Allow a controller that lost its disk to rejoin with an empty metadata directory, at the" + " same or a new address. The controller must not be running.",
             sortOptions = false)
     static final class Replace extends QuorumChangeCommand {
 
         @Parameters(
                 paramLabel = "ID[@HOST:PORT[:RAFT-PORT]]",
-                description = "Its node id, with its address if that is another now.")
+                description = "The controller's node id, and its new address if that has changed.")
         private String controller;
 
         Replace(Console console) {

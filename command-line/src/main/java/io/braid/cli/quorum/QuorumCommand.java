@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on the controllers. */
+/** The {@code braid quorum} command group. */
 @Command(
         name = "quorum",
-        description = "Shows the controllers, adds, removes and replaces them.",
+        description = "Show the controller quorum, and add, remove or replace controllers.",
         synopsisSubcommandLabel = "COMMAND")
 public final class QuorumCommand {
     private QuorumCommand() {}

@@ -24,59 +24,58 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which controllers a command talks to, and how it prints. */
+/** The connection and output options of a quorum command; a picocli mixin. */
 final class QuorumOptions {
 
     @Option(
             names = "--controller",
             paramLabel = "HOST:PORT",
-            description = "controller.listener of any controller. Default: bootstrap.controllers of --command-config,"
-                    + " else $BRAID_CONTROLLER, else 127.0.0.1:9093.")
+            description = "The controller.listener address of any controller. Default: bootstrap.controllers from" + " --command-config, then $BRAID_CONTROLLER, then 127.0.0.1:9093.")
     private String controller;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "How long to look for the leading controller. Default: 10.")
+            description = "How long to search for the active controller. Default: 10.")
     private int timeoutSeconds;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             description =
-                    "Private key, PKCS#8 in PEM, where controllers have cluster.tls.key.file. With the two below.")
+                    "The private key (PKCS #8 PEM), for controllers that set cluster.tls.key.file. Requires" + " --tls-certificate and --tls-authority.")
     private Path tlsKey;
 
-    @Option(names = "--tls-certificate", paramLabel = "FILE", description = "Certificate chain of that key, PEM.")
+    @Option(names = "--tls-certificate", paramLabel = "FILE", description = "The certificate chain of that key (PEM).")
     private Path tlsCertificate;
 
     @Option(
             names = "--tls-authority",
             paramLabel = "FILE",
-            description = "Certificates that sign those of the nodes, PEM.")
+            description = "The CA certificates that sign the nodes' certificates (PEM).")
     private Path tlsAuthority;
 
     @Mixin
     private SecurityOptions security = new SecurityOptions();
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
     boolean json() {
         return json;
     }
 
-    /** What is done with the controllers. */
+    /** An action that uses the client. */
     @FunctionalInterface
     interface Work<T> {
         T with(QuorumClient client) throws IOException, InterruptedException;
     }
 
     /**
-     * Does something with the controllers.
+     * Connects to the controllers and runs the work.
      *
-     * @throws CliException when they refuse, or do not answer
+     * @throws CliException if the controllers reject a request or do not respond
      */
     <T> T call(Console console, Work<T> work) throws InterruptedException {
         HostPort at = address();
@@ -99,7 +98,7 @@ final class QuorumOptions {
                     "braid-cli", ConnectOptions.DEFAULT.connectTimeout(), client.tls(), client.verifiesHostname());
         }
         if (tlsKey == null || tlsCertificate == null || tlsAuthority == null) {
-            throw CliException.usage("--tls-key, --tls-certificate and --tls-authority go together");
+            throw CliException.usage("--tls-key, --tls-certificate and --tls-authority must be specified together");
         }
         return ConnectOptions.DEFAULT.withTls(
                 Optional.of(MutualTls.of(tlsKey, tlsCertificate, tlsAuthority).client()));

@@ -15,11 +15,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Shows the quorum. */
 @Command(
         name = "status",
         description =
-                "Prints who leads, who votes and how far each is, which controllers are expected, and the brokers.",
+                "Show the leader, the voters and their lag, the controllers that are expected to join, and" + " the brokers.",
         sortOptions = false)
 final class QuorumStatusCommand implements Callable<Integer> {
 

@@ -8,29 +8,33 @@ import java.util.TreeMap;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import picocli.CommandLine.Option;
 
-/** Whom a command on quotas is about. */
+/** The options that select a quota entity; a picocli mixin. */
 final class QuotaHolder {
     private static final String DEFAULT = "*";
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "A user; * stands for each user without a quota of its own.")
+            description = "A user name, or * for the default quota of users that have none.")
     private String user;
 
     @Option(
             names = "--client-id",
             paramLabel = "ID",
-            description = "A client id, as with --user; both together are narrower.")
+            description = "A client id, or * for the default. Combine with --user for a more specific quota.")
     private String clientId;
 
-    @Option(names = "--address", paramLabel = "IP", description = "An address, as with --user.")
+    @Option(names = "--address", paramLabel = "IP", description = "A client IP address, or * for the default.")
     private String address;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "All topics together whose names begin so.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "A topic name prefix. All topics with the prefix share the quota.")
     private String prefix;
 
-    /** @throws CliException if nobody is named, or an address and somebody else */
+    /**
+     * Returns the selected entity.
+     *
+     * @throws CliException if no entity is selected, or if an address or prefix is combined with another option
+     */
     ClientQuotaEntity entity() {
         Map<String, String> names = new HashMap<>();
         put(names, ClientQuotaEntity.USER, user);
@@ -40,7 +44,7 @@ final class QuotaHolder {
             names.put("topic-prefix", prefix);
         }
         if (names.isEmpty() || ((address != null || prefix != null) && names.size() > 1)) {
-            throw CliException.usage("say whose quota it is: --user, --client-id or both, or --address, or --prefix");
+            throw CliException.usage("specify the quota entity: --user, --client-id or both, or else --address or --prefix");
         }
         return new ClientQuotaEntity(names);
     }
@@ -51,7 +55,7 @@ final class QuotaHolder {
         }
     }
 
-    /** One line for the quotas of a holder: {@code user=alice producer_byte_rate=5000000}. */
+    /** Formats the quotas of an entity as one line: {@code user=alice producer_byte_rate=5000000}. */
     static String line(String holder, Map<String, Double> quotas) {
         StringBuilder line = new StringBuilder(holder);
         new TreeMap<>(quotas).forEach((key, value) -> line.append(' ')
@@ -63,7 +67,7 @@ final class QuotaHolder {
         return line.toString();
     }
 
-    /** Such as {@code client-id=app user=*}. */
+    /** Formats an entity, such as {@code client-id=app user=*}. */
     static String text(ClientQuotaEntity entity) {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(entity.entries()).forEach((type, name) -> text.append(text.length() == 0 ? "" : " ")

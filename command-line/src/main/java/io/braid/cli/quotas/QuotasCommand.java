@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on quotas. */
+/** The {@code braid quotas} command group. */
 @Command(
         name = "quotas",
-        description = "Sets, lists and deletes quotas: how much clients may do a second.",
+        description = "Set, list and delete quotas for clients and topic prefixes.",
         synopsisSubcommandLabel = "COMMAND")
 public final class QuotasCommand {
     private QuotasCommand() {}

@@ -15,8 +15,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Deletes the quotas of one holder. */
-@Command(name = "delete", description = "Deletes all quotas of a user, client id or address.", sortOptions = false)
+@Command(name = "delete", description = "Delete all quotas of a user, client id, address or topic prefix.", sortOptions = false)
 final class QuotasDeleteCommand implements Callable<Integer> {
 
     @Mixin

@@ -22,8 +22,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists quotas. */
-@Command(name = "list", description = "Prints all quotas.", sortOptions = false)
+@Command(name = "list", description = "List all quotas.", sortOptions = false)
 final class QuotasListCommand implements Callable<Integer> {
 
     @Mixin

@@ -18,41 +18,40 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Sets quotas. */
-@Command(name = "set", description = "Sets quotas; those that are not named stay.", sortOptions = false)
+@Command(name = "set", description = "Set quotas. Quotas that you do not specify remain unchanged.", sortOptions = false)
 final class QuotasSetCommand implements Callable<Integer> {
 
     @Mixin
     private QuotaHolder holder = new QuotaHolder();
 
-    @Option(names = "--produce", paramLabel = "BYTES", description = "Bytes a second that are written.")
+    @Option(names = "--produce", paramLabel = "BYTES", description = "The produce rate, in bytes per second.")
     private Double produce;
 
-    @Option(names = "--consume", paramLabel = "BYTES", description = "Bytes a second that are read.")
+    @Option(names = "--consume", paramLabel = "BYTES", description = "The fetch rate, in bytes per second.")
     private Double consume;
 
-    @Option(names = "--request-time", paramLabel = "PERCENT", description = "Share of the time of one network thread.")
+    @Option(names = "--request-time", paramLabel = "PERCENT", description = "The request time, as a percentage of one network thread.")
     private Double requestTime;
 
     @Option(
             names = "--mutations",
             paramLabel = "PARTITIONS",
-            description = "Partitions a second that are created or deleted.")
+            description = "The number of partitions created or deleted per second.")
     private Double mutations;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Connections a second that an address opens.")
+    @Option(names = "--connections", paramLabel = "N", description = "The number of new connections per second from an address.")
     private Double connections;
 
-    @Option(names = "--topics", paramLabel = "N", description = "Topics with the prefix.")
+    @Option(names = "--topics", paramLabel = "N", description = "The maximum number of topics with the prefix.")
     private Double topics;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of all topics with the prefix.")
+    @Option(names = "--partitions", paramLabel = "N", description = "The maximum total number of partitions of the topics with the prefix.")
     private Double partitions;
 
     @Option(
             names = "--stored",
             paramLabel = "BYTES",
-            description = "Bytes that all topics with the prefix store, each partition counted once.")
+            description = "The maximum total size of the topics with the prefix, excluding replication.")
     private Double stored;
 
     @Mixin
@@ -80,8 +79,7 @@ final class QuotasSetCommand implements Callable<Integer> {
         ClientQuotaEntity entity = holder.entity();
         if (changes.isEmpty()) {
             throw CliException.usage(
-                    "name a quota: --produce, --consume, --request-time, --mutations, --connections, --topics,"
-                            + " --partitions or --stored");
+                    "specify a quota: --produce, --consume, --request-time, --mutations, --connections, --topics," + " --partitions or --stored");
         }
         try (Admin admin = Admin.create(options.connected(Map.of()))) {
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))

@@ -29,11 +29,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Does once what a node and its clients do, in a directory that is deleted afterwards, so that {@code bin/braid} can
- * archive the classes they use (-XX:DumpLoadedClassList): a node alone, and three that replicate, of which one is restarted and gets
- * its leads back. What a node has to load when it is given a lead keeps the clients of that shard waiting.
+ * Exercises a node and its clients in a temporary directory, so that {@code bin/braid} can archive the classes they
+ * load (-XX:DumpLoadedClassList). Runs a single node, then a replicated cluster of three, in which one node restarts
+ * and regains leadership. That last step matters because clients of a shard wait while a new leader loads classes.
  */
-@Command(name = "rehearse", description = "Loads what a node and its clients use.", hidden = true)
+@Command(name = "rehearse", description = "Run a short workload that loads the classes of a node and its clients.", hidden = true)
 public final class RehearseCommand implements Callable<Integer> {
 
     private static final Pattern KAFKA_ADDRESS = Pattern.compile(" kafka=([^ ,]+)");
@@ -61,7 +61,7 @@ public final class RehearseCommand implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    @Option(names = "--load", paramLabel = "ROUNDS", description = "Also puts the nodes under load, 14 MB a round.")
+    @Option(names = "--load", paramLabel = "ROUNDS", description = "Also put the nodes under load, with 14 MB per round.")
     private int loadRounds;
 
     private final Console console;

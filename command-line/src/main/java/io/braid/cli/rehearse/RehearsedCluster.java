@@ -15,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three nodes in this process, each broker and controller, on ports of this machine that are free. Used by one thread. */
+/**
+ * An in-process cluster of three combined broker and controller nodes on free loopback ports. Confined to one thread.
+ */
 final class RehearsedCluster implements AutoCloseable {
     private static final int NODES = 3;
 
-    /** Where a node listens, and what for. */
+    /** The listeners of a node. */
     private enum Listener {
         KAFKA,
         CONTROLLER,
@@ -43,7 +45,7 @@ final class RehearsedCluster implements AutoCloseable {
         }
     }
 
-    /** Returns when all nodes serve. */
+    /** Starts the cluster and waits until all nodes are ready. */
     static RehearsedCluster start(NodeLauncher launcher, Path directory) throws IOException, ConfigException {
         RehearsedCluster cluster = new RehearsedCluster(launcher, directory);
         Map<Integer, CompletableFuture<NodeLauncher.Running>> starting = new HashMap<>();
@@ -55,7 +57,7 @@ final class RehearsedCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Stops a node in order and starts it again. */
+    /** Shuts a node down cleanly and starts it again. */
     void restart(int node) throws ConfigException {
         running.remove(node).close();
         running.put(node, launcher.start(config(node)));
@@ -97,7 +99,7 @@ final class RehearsedCluster implements AutoCloseable {
         }
     }
 
-    /** All at once: the last ones would wait for controllers that have gone. */
+    /** Stops all nodes concurrently; otherwise the last ones would wait for controllers that have already stopped. */
     @Override
     public void close() {
         CompletableFuture.allOf(running.values().stream()

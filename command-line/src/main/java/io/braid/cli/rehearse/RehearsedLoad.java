@@ -12,18 +12,22 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Writes to a topic and reads along, for as many requests as it takes until the JVM has optimised what serves them. An archive with profiles
- * (JEP 515) has only those of methods that got so far in the rehearsal. Blocks; used once.
+ * Produces to and consumes from a topic until the JVM has optimized the request paths. An archive with method profiles
+ * (JEP 515) covers only the methods that were optimized during the rehearsal. Blocks; single use.
  */
 final class RehearsedLoad {
     private static final int RECORD_BYTES = 1024;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** Batches of every size take turns, so that the profiles know all ways through the code. */
+    /** Alternates between batch sizes so that the profiles cover all code paths. */
     private static final List<Turn> TURNS =
             List.of(new Turn(0, 2_000), new Turn(16 << 10, 4_000), new Turn(128 << 10, 8_000));
 
-    /** @param batchBytes 0 for a batch of each record */
+    /**
+     * One phase of a round.
+     *
+     * @param batchBytes the batch size, or 0 for one batch per record
+     */
     private record Turn(int batchBytes, int records) {}
 
     private final String bootstrap;
@@ -31,14 +35,21 @@ final class RehearsedLoad {
     private final int rounds;
     private volatile boolean failed;
 
-    /** @param rounds of 14 MB each */
+    /**
+     * Creates the load.
+     *
+     * @param rounds the number of rounds, 14 MB each
+     */
     RehearsedLoad(String bootstrap, String topic, int rounds) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.rounds = rounds;
     }
 
-    /** Returns how many records were read, which is all that were written unless the node has stalled or has no room. */
+    /**
+     * Runs the load and returns the number of records consumed. That equals the number produced unless the node stalled
+     * or ran out of space.
+     */
     int run() {
         CompletableFuture<Integer> read =
                 CompletableFuture.supplyAsync(this::read, task -> new Thread(task, "rehearsal").start());

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Prints rules, one a line: {@code prefix=devices. retention.ms=86400000}. */
+/** Prints rules, one per line: {@code prefix=devices. retention.ms=86400000}. */
 final class RuleLines {
     private final Console console;
     private final boolean json;

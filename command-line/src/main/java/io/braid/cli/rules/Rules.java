@@ -26,10 +26,10 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The rules of a cluster, by Kafka's requests for configs. Blocks; used by one thread. */
+/** Reads and alters prefix rules through Kafka's config APIs. Confined to one thread; methods block. */
 final class Rules implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
-    /** Rules that are asked for at a time. */
+    /** The number of rules per request. */
     private static final int PAGE = 500;
 
     private static final int LIST_CONFIG_RESOURCES_VERSIONS = 1;
@@ -50,18 +50,18 @@ final class Rules implements AutoCloseable {
         admin.incrementalAlterConfigs(Map.of(resource(prefix), changes)).all().get();
     }
 
-    /** What the rule for a prefix sets; empty if there is none. */
+    /** Returns the settings of the rule for a prefix, or an empty map if there is no such rule. */
     Map<String, String> settings(String prefix) throws InterruptedException, ExecutionException {
         return settings(List.of(prefix)).get(prefix);
     }
 
-    /** Tells of the rules with certain prefixes, in the order of these. */
+    /** Passes the rules with matching prefixes to the consumer, sorted by prefix. */
     void forEach(Predicate<String> prefixes, BiConsumer<String, Map<String, String>> each)
             throws InterruptedException, ExecutionException {
         List<String> wanted = prefixes().stream().filter(prefixes).sorted().toList();
         for (int from = 0; from < wanted.size(); from += PAGE) {
             settings(wanted.subList(from, Math.min(wanted.size(), from + PAGE))).forEach((prefix, settings) -> {
-                if (!settings.isEmpty()) { // else deleted a moment ago
+                if (!settings.isEmpty()) { // an empty rule was just deleted
                     each.accept(prefix, settings);
                 }
             });
@@ -97,14 +97,17 @@ final class Rules implements AutoCloseable {
                 .toList();
     }
 
-    /** Kafka's Admin client cannot ask for them without all topics. */
+    /**
+     * Lists the rules with Braid's own client, because Kafka's admin client can only list them together with all
+     * topics.
+     */
     private List<ConfigResource> askForRules() {
         ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(PATIENCE);
         options.setUp(config);
         ListConfigResourcesRequestData request =
                 new ListConfigResourcesRequestData().setResourceTypes(List.of(ClusterImage.PREFIX_RULE_RESOURCE));
         try (ClusterClient cluster = ClusterClient.open(config.build())) {
-            ListConfigResourcesResponseData answer = cluster.ask("of rules", link -> link.send(
+            ListConfigResourcesResponseData answer = cluster.ask("the list of rules", link -> link.send(
                                     ApiKeys.LIST_CONFIG_RESOURCES.id,
                                     link.versions()
                                             .version(ApiKeys.LIST_CONFIG_RESOURCES, LIST_CONFIG_RESOURCES_VERSIONS),

@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on rules. */
+/** The {@code braid rules} command group. */
 @Command(
         name = "rules",
-        description = "Sets, lists and deletes rules: settings of all topics whose names begin alike.",
+        description = "Set, list and delete rules, which configure all topics that share a name prefix.",
         synopsisSubcommandLabel = "COMMAND")
 public final class RulesCommand {
     private RulesCommand() {}

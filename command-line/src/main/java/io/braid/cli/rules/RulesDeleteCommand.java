@@ -15,17 +15,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Deletes a rule, or some of what it says. */
 @Command(
         name = "delete",
-        description = "Deletes a rule; the topics stay, with what else holds for them.",
+        description = "Delete a rule or some of its settings. The topics remain, and their other settings and" + " defaults apply.",
         sortOptions = false)
 final class RulesDeleteCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix, as list prints it.")
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "The rule's prefix, as shown by 'braid rules list'.")
     private String prefix;
 
-    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "Only these settings.")
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "Delete only these settings.")
     private List<String> keys = new ArrayList<>();
 
     @Mixin

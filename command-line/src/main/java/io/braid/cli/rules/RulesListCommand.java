@@ -9,14 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists rules. */
-@Command(name = "list", description = "Prints the rules, each with what it sets.", sortOptions = false)
+@Command(name = "list", description = "List the rules and their settings.", sortOptions = false)
 final class RulesListCommand implements Callable<Integer> {
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only those whose prefixes begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only rules whose prefix starts with this string.")
     private String prefix = "";
 
-    @Option(names = "--topic", paramLabel = "NAME", description = "Only those that a topic with this name falls under.")
+    @Option(names = "--topic", paramLabel = "NAME", description = "Only rules that apply to a topic with this name.")
     private String topic = "";
 
     @Mixin

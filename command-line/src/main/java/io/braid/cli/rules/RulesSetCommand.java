@@ -14,22 +14,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Sets what a rule says. */
 @Command(
         name = "set",
-        description = "Sets settings of all topics whose names begin so; those that are not named stay.",
+        description = "Configure all topics with a name prefix. Settings that you do not specify remain unchanged.",
         sortOptions = false)
 final class RulesSetCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "PREFIX", description = "How the topics' names begin, such as devices.")
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "The topic name prefix, such as 'devices.'.")
     private String prefix;
 
     @Parameters(
             index = "1..*",
             arity = "1..*",
             paramLabel = "KEY=VALUE",
-            description = "Settings of a topic, and auto.create.topics.enable, num.partitions,"
-                    + " default.replication.factor and empty.topic.retention.ms.")
+            description = "Any topic config, or auto.create.topics.enable, num.partitions, default.replication.factor" + " or empty.topic.retention.ms.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Mixin

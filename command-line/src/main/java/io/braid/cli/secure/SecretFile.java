@@ -8,7 +8,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
 
-/** Files with passwords and keys. */
+/** Writes files that contain passwords or private keys. */
 public final class SecretFile {
     private static final int PASSWORD_BYTES = 24;
     private static final Set<PosixFilePermission> OWNER_ONLY =
@@ -16,7 +16,9 @@ public final class SecretFile {
 
     private SecretFile() {}
 
-    /** Writes a new file in place of what is there. Only the owner may ever read it, so it is made before it is filled. */
+    /**
+     * Replaces the file with one that only its owner can read. The permissions are set before the content is written.
+     */
     public static void write(Path file, String text) throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(file);
@@ -26,7 +28,7 @@ public final class SecretFile {
         Files.writeString(file, text);
     }
 
-    /** A password that nobody guesses, of letters, digits, - and _. */
+    /** Returns a random password of letters, digits, {@code -} and {@code _}. */
     public static String newPassword() {
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);

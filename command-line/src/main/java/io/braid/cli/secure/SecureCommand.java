@@ -25,47 +25,48 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes what a new cluster needs so that only known clients and nodes may talk to it, and to let them see who it is. */
+/**
+ * Generates the certificates, credentials and configuration with which a new cluster, its nodes and its clients
+ * authenticate each other.
+ */
 @Command(
         name = "secure",
         description = {
-            "Makes an authority, certificates, a configuration for each node and an administrator with a password.",
-            "Run again in the same directory, it makes new certificates of the same authority, also for further nodes, and"
-                    + " changes nothing else."
+            "Generate CAs, certificates, a configuration for each node, and an admin user with a password.",
+            "Run it again on the same directory to renew the certificates with the same CAs, or to issue" + " certificates for additional nodes. Nothing else changes."
         },
         sortOptions = false)
 public final class SecureCommand implements Callable<Integer> {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
     private static final Duration CERTIFICATE_LIFE =
-            Duration.ofDays(825); // some clients take none that is valid longer
+            Duration.ofDays(825); // some clients reject a longer validity
     private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
 
     @Parameters(
             paramLabel = "HOST",
             arity = "0..*",
-            description = "Names or addresses of the nodes, as clients and other nodes know them. Default: localhost.")
+            description = "The host names or addresses by which clients and other nodes reach the nodes. Default: localhost.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
             defaultValue = "braid-secure",
-            description = "Where to write. Default: ${DEFAULT-VALUE}.")
+            description = "The output directory. Default: ${DEFAULT-VALUE}.")
     private Path directory;
 
     @Option(
             names = "--installed",
             paramLabel = "DIR",
-            description = "Where a node will find its files, such as /etc/braid. Default: where they are written.")
+            description = "The directory in which each node's files will be installed, such as /etc/braid. Default:" + " where they are generated.")
     private Path installed;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
             description =
-                    "A further name or address that every node's certificate is for, such as that of a load balancer."
-                            + " Repeat it for several.")
+                    "An additional host name or address for every node's certificate, such as that of a load" + " balancer. Can be repeated.")
     private List<String> names = new ArrayList<>();
 
     private final Console console;
@@ -81,12 +82,12 @@ public final class SecureCommand implements Callable<Integer> {
         }
         for (String host : Stream.concat(hosts.stream(), names.stream()).toList()) {
             if (!host.matches("[A-Za-z0-9._:-]+")) {
-                throw CliException.usage("not a host: " + host);
+                throw CliException.usage("invalid host: " + host);
             }
         }
         Files.createDirectories(directory);
         boolean fresh = !Files.exists(directory.resolve("authority.key"));
-        // Whoever has a certificate of the second may change the metadata, so it signs for nodes alone.
+        // A certificate from the cluster CA permits metadata changes, so that CA signs only node certificates.
         CertificateAuthority clients = authority("authority");
         CertificateAuthority cluster = authority("cluster-authority");
         if (fresh) {
@@ -203,26 +204,26 @@ public final class SecureCommand implements Callable<Integer> {
 
     private void explain(boolean fresh) {
         if (!fresh) {
-            console.line("New certificates in " + directory + "; running nodes take them once they are in place.");
+            console.line("Wrote new certificates to " + directory + "; running nodes reload them once you install them.");
             return;
         }
-        console.line("Start" + (hosts.size() == 1 ? ":" : " (each on its host, with its files):"));
+        console.line("Start" + (hosts.size() == 1 ? ":" : " (each node on its own host, with its own files):"));
         for (String host : hosts) {
             console.line("    braid start --config " + directory.resolve(host).resolve("node.properties"));
         }
         String client = directory.resolve("client.properties").toString();
-        console.line("Use, as the administrator; Kafka's tools take the same file:");
+        console.line("Connect as the admin user (Kafka's tools accept the same file):");
         console.line(
                 "    braid topics list --bootstrap " + bracketed(hosts.get(0)) + ":9092 --command-config " + client);
-        console.line("The console, for admin with the password that is in " + client + ":");
+        console.line("Open the console as admin, with the password from " + client + ":");
         console.line("    https://" + bracketed(hosts.get(0)) + ":9644");
-        console.line("With kcat and others of librdkafka:");
+        console.line("Connect with kcat or another librdkafka client:");
         console.line("    kcat -L -b " + bracketed(hosts.get(0))
                 + ":9092 -X security.protocol=SASL_SSL -X sasl.mechanism=PLAIN"
                 + " -X ssl.ca.location=" + directory.resolve("authority.pem")
                 + " -X sasl.username=admin -X sasl.password=...");
         console.line(
-                "Keep authority.key and cluster-authority.key away from the nodes: whoever has them is trusted by all.");
+                "Do not copy authority.key or cluster-authority.key to the nodes: anyone who has them can" + " issue trusted certificates.");
     }
 
     private static Instant from() {

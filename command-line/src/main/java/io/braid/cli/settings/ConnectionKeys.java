@@ -6,7 +6,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Maps the settings that producers and consumers share: how the cluster is reached. */
+/** Maps the connection properties that producers and consumers share. */
 final class ConnectionKeys {
     private final KafkaSettings settings;
     private final Duration requestTimeout;
@@ -21,8 +21,8 @@ final class ConnectionKeys {
     }
 
     void applyTo(ClientConfig.Builder client) {
-        settings.refuse("config.providers", "values are taken as they are written");
-        settings.refuse(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG, "records go as they are");
+        settings.refuse("config.providers", "config providers are not supported");
+        settings.refuse(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG, "interceptors are not supported");
         String security = settings.takeOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, String.class);
         if (!security.equalsIgnoreCase(CommonClientConfigs.DEFAULT_SECURITY_PROTOCOL)) {
             throw new ConfigException(

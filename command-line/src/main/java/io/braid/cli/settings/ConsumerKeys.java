@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.consumer.StickyAssignor;
 import org.apache.kafka.common.IsolationLevel;
 
-/** Maps the settings of consumers, and of their part in a group. */
+/** Maps consumer properties, including those for group membership. */
 final class ConsumerKeys {
     private static final int MIN_FETCH_BYTES = 1 << 10;
     private static final int MAX_FETCH_BYTES = 100 << 20;
@@ -60,7 +60,7 @@ final class ConsumerKeys {
                         consumer.fetchMaxBytes((int) bytes).prefetchBytes(Math.max(MIN_PREFETCH_BYTES, 2 * bytes)));
         settings.takeWithin(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, MIN_FETCH_BYTES, MAX_FETCH_BYTES)
                 .ifPresent(bytes -> consumer.partitionMaxBytes((int) bytes));
-        // The broker has to answer before the request is given up.
+        // The broker must respond before the request times out.
         long maxWaitMs = connection.requestTimeout().toMillis() - 1;
         consumer.fetchMaxWait(
                 Duration.ofMillis(settings.takeOrDefaultWithin(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 0, maxWaitMs)));

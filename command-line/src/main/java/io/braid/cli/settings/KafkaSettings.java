@@ -15,8 +15,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * What was set, by Kafka's names. Kafka's definitions say what is a value of a key; where Braid's clients allow less than Kafka does,
- * the nearest supported value is used and reported. Used once, by one thread.
+ * Applies Kafka client properties to Braid's clients. Values are validated against Kafka's definitions. If a Braid
+ * client supports a narrower range, the nearest supported value is used and a warning is returned. Single use, on one
+ * thread.
  */
 public final class KafkaSettings {
     private static final Duration LONGEST_PAUSE = Duration.ofDays(7);
@@ -31,10 +32,10 @@ public final class KafkaSettings {
     }
 
     /**
-     * Has a client work as it is set.
+     * Applies the properties to a producer.
      *
      * @return a warning for each key that has no effect or whose value was adjusted, sorted by key
-     * @throws ConfigException when a key has a wrong value, or asks for what cannot be had
+     * @throws ConfigException if a value is invalid or requests an unsupported feature
      */
     public static Map<String, String> apply(Map<String, String> given, ProducerBuilder<?, ?> producer) {
         KafkaSettings settings = new KafkaSettings(ProducerConfig.configDef(), given);
@@ -42,7 +43,7 @@ public final class KafkaSettings {
         return settings.warnings();
     }
 
-    /** Likewise. */
+    /** Applies the properties to a consumer, with the same warnings and errors as for a producer. */
     public static Map<String, String> apply(Map<String, String> given, ConsumerBuilder<?, ?> consumer) {
         KafkaSettings settings = new KafkaSettings(ConsumerConfig.configDef(), given);
         new ConsumerKeys(settings).applyTo(consumer);
@@ -58,7 +59,7 @@ public final class KafkaSettings {
         return left.containsKey(key);
     }
 
-    /** What is given for a key, which then has had its effect. */
+    /** Returns the value given for a key, and marks the key as used. */
     <T> Optional<T> take(String key, Class<T> type) {
         if (!left.containsKey(key)) {
             return Optional.empty();
@@ -71,13 +72,16 @@ public final class KafkaSettings {
         return Optional.ofNullable(type.cast(value));
     }
 
-    /** As {@link #take}, or Kafka's default. */
+    /** Like {@link #take}, but falls back to Kafka's default. */
     <T> T takeOrDefault(String key, Class<T> type) {
         return take(key, type)
                 .orElseGet(() -> type.cast(definitions.configKeys().get(key).defaultValue));
     }
 
-    /** The names of classes that are given for a key; none, and the key is left, when one of them is not known. None is loaded. */
+    /**
+     * Returns the class names given for a key, without loading them. If any name is unknown, returns an empty list and
+     * leaves the key unused.
+     */
     List<String> takeClasses(String key, Set<String> known) {
         List<String> names = List.of(left.getOrDefault(key, "").trim().split(" *, *"));
         if (!known.containsAll(names)) {
@@ -87,19 +91,19 @@ public final class KafkaSettings {
         return names;
     }
 
-    /** The reason says what the client does instead. */
+    /** Throws a {@link ConfigException} with the given reason if the key is set. */
     void refuse(String key, String reason) {
         if (!left.getOrDefault(key, "").isBlank()) {
             throw new ConfigException(key + " cannot be used here: " + reason);
         }
     }
 
-    /** Takes a number, if it is given, and moves it into the supported range. */
+    /** Returns the number given for a key, if any, clamped to the supported range. */
     OptionalLong takeWithin(String key, long min, long max) {
         return has(key) ? OptionalLong.of(takeOrDefaultWithin(key, min, max)) : OptionalLong.empty();
     }
 
-    /** Takes a number or Kafka's default, and moves it into the supported range. */
+    /** Returns the number given for a key, or Kafka's default, clamped to the supported range. */
     long takeOrDefaultWithin(String key, long min, long max) {
         boolean given = has(key);
         long value = takeOrDefault(key, Number.class).longValue();
@@ -110,7 +114,10 @@ public final class KafkaSettings {
         return supported;
     }
 
-    /** Takes a time in milliseconds, if it is given. Braid's clients require times to be positive and finite. */
+    /**
+     * Returns the duration given for a key in milliseconds, if any. Braid's clients require durations to be positive
+     * and finite.
+     */
     Optional<Duration> takeTime(String key) {
         return has(key) ? Optional.of(takeTimeOrDefault(key)) : Optional.empty();
     }

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Maps the settings of producers. */
+/** Maps producer properties. */
 final class ProducerKeys {
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int MAX_BATCH_BYTES = 512 << 20;
@@ -30,7 +30,7 @@ final class ProducerKeys {
     }
 
     void applyTo(ProducerBuilder<?, ?> producer) {
-        settings.refuse(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "records are written without transactions");
+        settings.refuse(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "transactions are not supported");
         producer.client(connection::applyTo);
         delivery(producer);
         settings.take(ProducerConfig.COMPRESSION_TYPE_CONFIG, String.class)
@@ -62,7 +62,7 @@ final class ProducerKeys {
         };
     }
 
-    /** A batch has to fit into a request, and two into the buffer. */
+    /** Ensures that a batch fits in a request, and that two batches fit in the buffer. */
     private void sizes(ProducerBuilder<?, ?> producer) {
         int request = (int)
                 settings.takeOrDefaultWithin(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
@@ -72,7 +72,10 @@ final class ProducerKeys {
         producer.maxRequestBytes(request).batchBytes(batch).bufferBytes(buffer);
     }
 
-    /** A delivery has to have time for a batch to fill and to be answered; where its time is not given, it grows with those. */
+    /**
+     * The delivery timeout must cover the linger time plus the request timeout. Unless it is set explicitly, it is
+     * raised to their sum.
+     */
     private void times(ProducerBuilder<?, ?> producer) {
         settings.takeWithin(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0, Integer.MAX_VALUE)
                 .ifPresent(ms -> producer.maxBlock(Duration.ofMillis(ms)));
@@ -88,7 +91,7 @@ final class ProducerKeys {
             throw new ConfigException(
                     ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
                     given.get(),
-                    "must be at least request.timeout.ms and linger.ms together, " + leastMs);
+                    "must be at least request.timeout.ms + linger.ms, which is " + leastMs);
         }
         long deliveryMs = settings.takeOrDefault(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, Integer.class);
         producer.deliveryTimeout(Duration.ofMillis(given.isPresent() ? given.get() : Math.max(leastMs, deliveryMs)));
@@ -103,6 +106,6 @@ final class ProducerKeys {
                 .isEmpty()) {
             producer.partitioner(Partitioner.roundRobin());
         }
-        settings.refuse(ProducerConfig.PARTITIONER_CLASS_CONFIG, "the only one is " + roundRobin);
+        settings.refuse(ProducerConfig.PARTITIONER_CLASS_CONFIG, "the only supported partitioner is " + roundRobin);
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Settings by the names that Kafka's clients give them, for Braid's own clients. {@link io.braid.cli.settings.KafkaSettings} comes
- * first; a key is mapped in one of the classes named for what it sets.
+ * Maps Kafka client properties to Braid's own clients. Start with {@link io.braid.cli.settings.KafkaSettings}; the
+ * {@code *Keys} classes map the individual properties.
  */
 package io.braid.cli.settings;

@@ -7,7 +7,7 @@ import io.braid.image.ShardImage;
 import java.io.IOException;
 import java.util.List;
 
-/** Waits until shards have moved, and tells how far they are. */
+/** Waits for shard moves to complete and prints their progress. */
 final class MoveWatch {
     private static final long INTERVAL_MS = 1_000;
 
@@ -17,7 +17,7 @@ final class MoveWatch {
         this.command = command;
     }
 
-    /** Prints the shards that still move, about every second, until there are none. */
+    /** Prints the shards that are still moving about once per second, until all moves have completed. */
     void await(OperatorClient client, List<Integer> shards) throws IOException, InterruptedException {
         while (true) {
             ShardView view = ShardView.take(client, INTERVAL_MS);

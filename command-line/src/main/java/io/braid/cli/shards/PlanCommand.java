@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
-/** What commands that make a plan have in common: they print it, and carry it out unless it is a dry run. */
+/** Base class of the commands that compute a plan, print it, and execute it unless {@code --dry-run} is set. */
 abstract class PlanCommand extends OperatorCommand {
-    @Option(names = "--dry-run", description = "Only prints the plan.")
+    @Option(names = "--dry-run", description = "Print the plan without executing it.")
     private boolean dryRun;
 
-    @Option(names = "--wait", description = "Waits until it is done, and prints how far it is.")
+    @Option(names = "--wait", description = "Wait until the moves complete, and print their progress.")
     private boolean wait;
 
     PlanCommand(Console console) {

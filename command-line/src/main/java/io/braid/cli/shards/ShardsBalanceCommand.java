@@ -10,13 +10,11 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Evens brokers out. */
 @Command(
         name = "balance",
         description = {
-            "Evens out what running brokers have that are not cordoned, by moving shards.",
-            "Prints the moves, what each broker has before and after, and the bytes to copy beside the least that any such"
-                    + " plan must copy."
+            "Move shards to balance the load across running, uncordoned brokers.",
+            "Prints the moves, each broker's load before and after, and the bytes to copy compared with" + " the lower bound for any such plan."
         },
         sortOptions = false)
 final class ShardsBalanceCommand extends PlanCommand {
@@ -24,21 +22,21 @@ final class ShardsBalanceCommand extends PlanCommand {
             names = "--by",
             paramLabel = "GOAL",
             defaultValue = "bytes",
-            description = "bytes stored, rate of writing, or leaders (copies nothing). Default: bytes.")
+            description = "What to balance: bytes (stored size), rate (write rate) or leaders (copies no data)." + " Default: bytes.")
     private Goal goal;
 
     @Option(
             names = "--tolerance",
             paramLabel = "PERCENT",
             defaultValue = "5",
-            description = "How far a broker may be off the average. Default: 5.")
+            description = "The allowed deviation of a broker from the average. Default: 5.")
     private int tolerancePercent;
 
     @Option(
             names = "--sample",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "Time over which rates are measured, with --by rate. Default: 5.")
+            description = "With --by rate, measure write rates over SECONDS. Default: 5.")
     private int sampleSeconds;
 
     ShardsBalanceCommand(Console console) {

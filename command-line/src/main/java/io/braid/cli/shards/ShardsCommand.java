@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands for shards. */
+/** The {@code braid shards} command group. */
 @Command(
         name = "shards",
-        description = "Shows where shards are, and moves them.",
+        description = "List, move and balance shards, and elect their leaders.",
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false)
 public final class ShardsCommand {

@@ -13,20 +13,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Describes shards. */
 @Command(
         name = "describe",
-        description = "Prints shards with their write rates, and how far a move is.",
+        description = "Show shards with their write rates and the progress of any move.",
         sortOptions = false)
 final class ShardsDescribeCommand extends OperatorCommand {
-    @Parameters(paramLabel = "SHARD", arity = "1..*", description = "Ids, as shards list prints them.")
+    @Parameters(paramLabel = "SHARD", arity = "1..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
 
     @Option(
             names = "--sample",
             paramLabel = "SECONDS",
             defaultValue = "1",
-            description = "Time over which rates are measured. Default: 1.")
+            description = "Measure write rates over SECONDS. Default: 1.")
     private int sampleSeconds;
 
     ShardsDescribeCommand(Console console) {

@@ -10,13 +10,12 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Empties a broker. */
 @Command(
         name = "drain",
-        description = "Cordons a broker and moves every shard off it, whether it runs or not. Then it can be removed.",
+        description = "Cordon a broker and move all replicas off it, whether or not it is running. You can then" + " remove the broker.",
         sortOptions = false)
 final class ShardsDrainCommand extends PlanCommand {
-    @Parameters(paramLabel = "BROKER", description = "Its id.")
+    @Parameters(paramLabel = "BROKER", description = "The broker id.")
     private int broker;
 
     ShardsDrainCommand(Console console) {

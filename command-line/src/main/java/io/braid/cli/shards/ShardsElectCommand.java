@@ -18,23 +18,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Elects leaders. */
 @Command(
         name = "elect",
         description = {
-            "Gives shards to their preferred leaders.",
-            "With --unclean: gives shards that nobody leads to a replica that runs, in sync or not. What it does not have is"
-                    + " lost, acknowledged or not: only when those that were in sync last will not come back."
+            "Move leadership of shards to their preferred leaders.",
+            "With --unclean, elect a running replica for each shard that has no leader, even if that" + " replica is not in sync. Records that it lacks are lost, including acknowledged ones. Use" + " this only if the last in-sync replicas will not come back."
         },
         sortOptions = false)
 final class ShardsElectCommand extends OperatorCommand {
-    @Parameters(paramLabel = "SHARD", arity = "0..*", description = "Ids, as shards list prints them.")
+    @Parameters(paramLabel = "SHARD", arity = "0..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
 
-    @Option(names = "--all", description = "All shards that need it.")
+    @Option(names = "--all", description = "All shards that need an election.")
     private boolean all;
 
-    @Option(names = "--unclean", description = "Elects replicas that are not in sync where nobody leads.")
+    @Option(names = "--unclean", description = "Allow out-of-sync replicas to lead shards that have no leader.")
     private boolean unclean;
 
     ShardsElectCommand(Console console) {
@@ -44,7 +42,7 @@ final class ShardsElectCommand extends OperatorCommand {
     @Override
     protected void check() {
         if (ids.isEmpty() != all) {
-            throw CliException.usage("give shards, or --all");
+            throw CliException.usage("specify either shard ids or --all");
         }
     }
 

@@ -11,23 +11,22 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Lists shards. */
 @Command(
         name = "list",
-        description = "Prints every shard, or those of a broker or that move, with the bytes of its log.",
+        description = "List shards with their leader, replicas, ISR and size.",
         sortOptions = false)
 final class ShardsListCommand extends OperatorCommand {
-    @Option(names = "--broker", paramLabel = "ID", description = "Only shards with a replica there.")
+    @Option(names = "--broker", paramLabel = "ID", description = "Only shards with a replica on this broker.")
     private Optional<Integer> broker = Optional.empty();
 
-    @Option(names = "--moving", description = "Only shards that move, with how far they are.")
+    @Option(names = "--moving", description = "Only shards that are being moved, with their progress.")
     private boolean moving;
 
     @Option(
             names = "--sample",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "Looks twice, so many seconds apart, for write rates and the time a move still takes.")
+            description = "Measure write rates and the remaining time of moves over SECONDS.")
     private int sampleSeconds;
 
     ShardsListCommand(Console console) {

@@ -19,33 +19,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Moves shards. */
 @Command(
         name = "move",
         description = {
-            "Moves shards to other brokers, with all partitions in them.",
-            "The new replicas are added, catch up, and join the in-sync set; only then do the old ones go. A move goes on"
-                    + " whatever stops meanwhile. It is cancelled by a move back."
+            "Move shards, with all their partitions, to other brokers.",
+            "The old replicas are removed only after the new ones have caught up and joined the ISR. A" + " move continues across restarts and failures. To cancel it, move the shard back."
         },
         sortOptions = false)
 final class ShardsMoveCommand extends OperatorCommand {
-    @Parameters(paramLabel = "SHARD", arity = "1..*", description = "Ids, as shards list prints them.")
+    @Parameters(paramLabel = "SHARD", arity = "1..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
 
     @Option(
             names = "--to",
             paramLabel = "ID,...",
             split = ",",
-            description = "All brokers that are to have it in the end, the preferred leader first.")
+            description = "The complete target replica list, with the preferred leader first.")
     private List<Integer> to = new ArrayList<>();
 
-    @Option(names = "--from", paramLabel = "ID", description = "A broker to take it off, with --onto.")
+    @Option(names = "--from", paramLabel = "ID", description = "The broker to move the replica from. Requires --onto.")
     private Optional<Integer> from = Optional.empty();
 
-    @Option(names = "--onto", paramLabel = "ID", description = "The broker that takes the place of --from.")
+    @Option(names = "--onto", paramLabel = "ID", description = "The broker to move the replica to. Requires --from.")
     private Optional<Integer> onto = Optional.empty();
 
-    @Option(names = "--wait", description = "Waits until it is done, and prints how far it is.")
+    @Option(names = "--wait", description = "Wait until the moves complete, and print their progress.")
     private boolean wait;
 
     ShardsMoveCommand(Console console) {
@@ -55,7 +53,7 @@ final class ShardsMoveCommand extends OperatorCommand {
     @Override
     protected void check() {
         if (to.isEmpty() == from.isEmpty() || from.isPresent() != onto.isPresent()) {
-            throw CliException.usage("give --to, or --from and --onto");
+            throw CliException.usage("specify either --to, or --from and --onto");
         }
     }
 
@@ -86,7 +84,7 @@ final class ShardsMoveCommand extends OperatorCommand {
             return to;
         }
         if (!shard.target().contains(from.get())) {
-            throw CliException.failed("shard " + shard.id() + " is not on broker " + from.get());
+            throw CliException.failed("shard " + shard.id() + " has no replica on broker " + from.get());
         }
         return shard.target().stream()
                 .map(id -> id.equals(from.get()) ? onto.orElseThrow() : id)

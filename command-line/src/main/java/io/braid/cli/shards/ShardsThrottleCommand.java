@@ -26,35 +26,33 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows and sets how much brokers copy. */
 @Command(
         name = "throttle",
         description = {
-            "Shows how much brokers copy, and sets it, while they run: bytes a second of all that a broker catches up with,"
-                    + " and how many shards that moves bring to it it copies at a time.",
-            "Without options it only shows what each running broker has."
+            "Show or change the replication throttle of running brokers: the total rate at which a" + " broker's replicas catch up, and the number of incoming moves that it copies concurrently.",
+            "Without options, shows the current values of each running broker."
         },
         sortOptions = false)
 final class ShardsThrottleCommand implements Callable<Integer> {
     private static final String RATE = ReplicationKeys.CATCH_UP_BYTES_PER_SECOND.name();
-    /** What tools for Kafka set; the lower of the two holds. */
+    /** The key that Kafka's tools set. The lower of the two rates applies. */
     private static final String TOOLS_RATE = ReplicationKeys.FOLLOWER_THROTTLED_RATE.name();
 
     private static final String AT_ONCE = ReplicationKeys.MOVE_MAX_CONCURRENT.name();
 
-    @Option(names = "--rate", paramLabel = "BYTES", description = "Bytes a second.")
+    @Option(names = "--rate", paramLabel = "BYTES", description = "The maximum catch-up rate per broker, in bytes per second.")
     private Optional<Long> rate = Optional.empty();
 
-    @Option(names = "--at-once", paramLabel = "N", description = "Shards at a time.")
+    @Option(names = "--at-once", paramLabel = "N", description = "The maximum number of shards that a broker copies concurrently.")
     private Optional<Integer> atOnce = Optional.empty();
 
-    @Option(names = "--reset", description = "Puts both back to what the brokers' files say.")
+    @Option(names = "--reset", description = "Revert both limits to the values in the brokers' configuration files.")
     private boolean reset;
 
     @Option(
             names = "--broker",
             paramLabel = "ID",
-            description = "This broker alone. Default: all of them, whatever was set for one.")
+            description = "Only this broker. Default: all brokers, replacing any per-broker values.")
     private Optional<Integer> broker = Optional.empty();
 
     @Mixin
@@ -70,7 +68,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         List<AlterConfigOp> operations = operations();
         if (reset && (rate.isPresent() || atOnce.isPresent())) {
-            throw CliException.usage("--reset goes with neither --rate nor --at-once");
+            throw CliException.usage("--reset cannot be combined with --rate or --at-once");
         }
         try (TopicsClient client = TopicsClient.connect(console, options)) {
             List<Integer> running = running(client);
@@ -78,7 +76,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
                 Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
                 changes.put(resource(broker.map(String::valueOf).orElse("")), operations);
                 if (broker.isEmpty()) {
-                    // What was set for one broker is stronger than what is set for all.
+                    // A per-broker value would override the cluster-wide default.
                     running.forEach(id -> changes.put(resource(Integer.toString(id)), unset(operations)));
                 }
                 client.admin().incrementalAlterConfigs(changes).all().get();
@@ -122,7 +120,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
                 .sorted()
                 .toList();
         if (running.isEmpty()) {
-            throw CliException.failed("broker " + broker.orElseThrow() + " does not run");
+            throw CliException.failed("broker " + broker.orElseThrow() + " is not running");
         }
         return running;
     }
@@ -131,7 +129,10 @@ final class ShardsThrottleCommand implements Callable<Integer> {
         return new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
     }
 
-    /** A broker answers for itself, and takes a change in with the next metadata: what is printed may be a moment old. */
+    /**
+     * Prints the values that each broker reports. They may be briefly stale, because a broker applies a change with its
+     * next metadata update.
+     */
     private void show(TopicsClient client, List<Integer> running) throws InterruptedException, ExecutionException {
         List<ConfigResource> resources =
                 running.stream().map(id -> resource(Integer.toString(id))).toList();

@@ -30,7 +30,10 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** By Kafka's client library, for settings that only it has and for old brokers: a topic is taken as a whole. */
+/**
+ * A catalog based on Kafka's admin client, for properties that only that client supports and for old brokers. Each
+ * topic is fetched in full.
+ */
 final class AdminTopicCatalog implements TopicCatalog {
     private static final int DELETED_AT_ONCE = 2000;
 
@@ -101,7 +104,7 @@ final class AdminTopicCatalog implements TopicCatalog {
                     Answers.await(outcome.getValue());
                     deleted++;
                 } catch (UnknownTopicOrPartitionException e) {
-                    // it has gone meanwhile
+                    // The topic was deleted concurrently.
                 } catch (RuntimeException e) {
                     failed.accept(outcome.getKey(), e);
                 }

@@ -3,21 +3,22 @@ package io.braid.cli.topics;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What clients of other people cannot take, so that a topic is not made that they cannot use unknowingly. */
+/** Warns about topics that exceed the limits of third-party clients. */
 final class ClientLimits {
-    /** {@code RD_KAFKAP_PARTITIONS_MAX}: above it librdkafka refuses the topic's metadata, and so each of its clients. */
+    /**
+     * {@code RD_KAFKAP_PARTITIONS_MAX}. Above it, librdkafka and all clients built on it reject the topic's metadata.
+     */
     static final int LIBRDKAFKA_PARTITIONS = 100_000;
 
     private ClientLimits() {}
 
-    /** What is to be known of a topic with so many partitions. */
+    /** Returns a warning if the partition count exceeds a limit. */
     static Optional<String> warning(String topic, int partitions) {
         return partitions <= LIBRDKAFKA_PARTITIONS
                 ? Optional.empty()
                 : Optional.of(String.format(
                         Locale.ROOT,
-                        "clients that rest on librdkafka, such as kcat and confluent-kafka, cannot use %s: they take %,d"
-                                + " partitions in a topic",
+                        "clients based on librdkafka, such as kcat and confluent-kafka, cannot use %s: they support" + " at most %,d partitions per topic",
                         topic,
                         LIBRDKAFKA_PARTITIONS));
     }

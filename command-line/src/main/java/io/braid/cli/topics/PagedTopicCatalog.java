@@ -36,21 +36,24 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Asks for a page at a time, and keeps no more than that. */
+/** A catalog based on paged requests. Holds only one page in memory. */
 final class PagedTopicCatalog implements TopicCatalog {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final int PAGE_PARTITIONS = 2000;
-    /** A request to delete ends after so long, so that it is seen how far it is. */
+    /** The time limit of one delete request, so that the command can report progress. */
     private static final int DELETION_MS = 1000;
-    /** Names in one request: each page names them again. */
+    /** The number of topic names per request. The request for each page repeats them. */
     private static final int NAMES_AT_ONCE = 500;
-    /** Comes before all characters that names have, and is none of them: a name with it behind is the next one's lower bound. */
+    /**
+     * Sorts before every character that is legal in a topic name, so appending it to a name gives a lower bound for the
+     * next name.
+     */
     private static final String BEHIND = "!";
 
     private static final int DESCRIBE_CONFIGS_VERSIONS = 4;
-    /** {@link org.apache.kafka.clients.admin.ConfigEntry.ConfigSource#DYNAMIC_TOPIC_CONFIG}, as requests number it. */
+    /** The wire id of {@link org.apache.kafka.clients.admin.ConfigEntry.ConfigSource#DYNAMIC_TOPIC_CONFIG}. */
     private static final byte DYNAMIC_TOPIC_CONFIG = 1;
-    /** The source of what is set for all brokers, and by rules. */
+    /** The config source of cluster-wide defaults and of values set by rules. */
     private static final byte DYNAMIC_DEFAULT_BROKER_CONFIG = 3;
 
     private final PageClient pages;
@@ -60,7 +63,7 @@ final class PagedTopicCatalog implements TopicCatalog {
     }
 
     boolean offered() {
-        return pages.ask("its versions", link -> CompletableFuture.completedFuture(TopicPages.offered(link)));
+        return pages.ask("its API versions", link -> CompletableFuture.completedFuture(TopicPages.offered(link)));
     }
 
     boolean deletes() {
@@ -69,7 +72,7 @@ final class PagedTopicCatalog implements TopicCatalog {
 
     private DescribeTopicPartitionsResponseData page(Collection<String> names, String topic, int partition) {
         return pages.ask(
-                "of topics", link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, PATIENCE));
+                "the list of topics", link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, PATIENCE));
     }
 
     @Override
@@ -106,7 +109,7 @@ final class PagedTopicCatalog implements TopicCatalog {
         }
     }
 
-    /** Some topics, or all with a prefix, from the first to the last. */
+    /** Iterates over the named topics, or over all topics with a prefix. */
     private final class Walk {
         private final List<String> names;
         private final String prefix;
@@ -142,10 +145,10 @@ final class PagedTopicCatalog implements TopicCatalog {
         }
 
         /**
-         * Tells what a page holds.
+         * Passes the contents of a page to the visitor.
          *
-         * @param begun the topic of which a part was told before
-         * @param next the topic with which the next page begins, at {@code nextPartition}
+         * @param begun the topic that the previous page left unfinished
+         * @param next the topic at which the next page starts, at {@code nextPartition}
          */
         private void tell(DescribeTopicPartitionsResponseData page, String begun, String next, int nextPartition) {
             List<String> news = new ArrayList<>();
@@ -195,7 +198,7 @@ final class PagedTopicCatalog implements TopicCatalog {
         return new Summary(listing(topic), partitions, replicas, settings);
     }
 
-    /** By topic; what a rule says has the rule's name before its own. */
+    /** Returns the configs by topic. A key that a rule sets is prefixed with the rule's name. */
     private Map<String, Map<String, String>> settings(List<String> topics, boolean all) {
         Map<String, Map<String, String>> settings = new HashMap<>();
         Map<String, List<String>> perhapsRuled = new TreeMap<>();
@@ -229,7 +232,11 @@ final class PagedTopicCatalog implements TopicCatalog {
         }
     }
 
-    /** @param keys by topic, with all places where they are set; empty for all keys, without these */
+    /**
+     * Describes the configs of topics.
+     *
+     * @param keys the keys to describe with their synonyms, by topic; empty for all keys without synonyms
+     */
     private List<DescribeConfigsResult> describeConfigs(Collection<String> topics, Map<String, List<String>> keys) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData().setIncludeSynonyms(!keys.isEmpty());
         topics.forEach(name -> request.resources()
@@ -237,7 +244,7 @@ final class PagedTopicCatalog implements TopicCatalog {
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName(name)
                         .setConfigurationKeys(keys.get(name))));
-        DescribeConfigsResponseData answer = pages.ask("of settings", link -> link.send(
+        DescribeConfigsResponseData answer = pages.ask("the topic configs", link -> link.send(
                         ApiKeys.DESCRIBE_CONFIGS.id,
                         link.versions().version(ApiKeys.DESCRIBE_CONFIGS, DESCRIBE_CONFIGS_VERSIONS),
                         request,
@@ -245,7 +252,7 @@ final class PagedTopicCatalog implements TopicCatalog {
                 .thenApply(DescribeConfigsResponseData.class::cast));
         for (DescribeConfigsResult result : answer.results()) {
             Errors error = Errors.forCode(result.errorCode());
-            if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) { // deleted a moment ago
+            if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) { // the topic was just deleted
                 error.maybeThrow();
             }
         }
@@ -281,12 +288,12 @@ final class PagedTopicCatalog implements TopicCatalog {
             done = after.isEmpty();
         }
         if (refused > 0) {
-            failed.accept(prefix, new TopicAuthorizationException(refused + " topics may not be deleted"));
+            failed.accept(prefix, new TopicAuthorizationException("not authorized to delete " + refused + " topics"));
         }
         return deleted;
     }
 
-    /** The quota on changes of topics is used up for now. */
+    /** Backs off while the controller mutation quota is exhausted. */
     private static void rest() {
         try {
             TimeUnit.SECONDS.sleep(1);

@@ -14,9 +14,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Deletes all topics whose names begin with a prefix, but internal ones: says how many there are, and asks. Used once, by one thread. */
+/**
+ * Deletes all non-internal topics with a name prefix, after showing their count and asking for confirmation. Single
+ * use, on one thread.
+ */
 final class PrefixDeletion {
-    /** The descriptor of standard input. */
+    /** The file descriptor of standard input. */
     private static final int INPUT = 0;
 
     private final Console console;
@@ -25,8 +28,9 @@ final class PrefixDeletion {
     private boolean failed;
 
     /**
-     * @param prefix of names, not empty
-     * @throws CliException when it is empty: that would be all topics
+     * Prepares the deletion.
+     *
+     * @throws CliException if the prefix is empty, which would delete all topics
      */
     PrefixDeletion(Console console, ClientOptions options, String prefix) {
         if (prefix.isEmpty()) {
@@ -37,7 +41,7 @@ final class PrefixDeletion {
         this.prefix = prefix;
     }
 
-    /** Returns the exit code. */
+    /** Deletes the topics and returns the exit code. */
     int run(boolean withoutAsking) {
         try (TopicCatalog topics = TopicCatalog.openToDelete(options)) {
             if (!withoutAsking && !agreed(count(topics))) {
@@ -72,19 +76,19 @@ final class PrefixDeletion {
     }
 
     /**
-     * Asks the user.
+     * Asks the user for confirmation.
      *
-     * @throws CliException when nobody is there who could answer
+     * @throws CliException if standard input is not a terminal
      */
     private boolean agreed(long count) {
         if (count == 0) {
             return true;
         }
-        String found = topics(count) + " begin" + (count == 1 ? "s" : "") + " with " + prefix;
+        String found = topics(count) + " start" + (count == 1 ? "s" : "") + " with " + prefix;
         if (!Progress.isTerminal(INPUT)) {
-            throw CliException.usage(found + ": --yes deletes them with all their records");
+            throw CliException.usage(found + ": pass --yes to delete them and all their records");
         }
-        console.err().print(found + ". Delete with all records? Type yes: ");
+        console.err().print(found + ". Delete them and all their records? Type yes to confirm: ");
         console.err().flush();
         try {
             StringBuilder answer = new StringBuilder();

@@ -12,76 +12,80 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The topics of a cluster, told in the order of their names as they come; which client library asks is its own matter. Used by one
- * thread; every method may block, and throws what made the request fail.
+ * Streams the topics of a cluster in name order, independently of the client library. Confined to one thread. Every
+ * method may block, and throws the cause of a failed request.
  */
 public interface TopicCatalog extends AutoCloseable {
 
     /**
-     * A topic in a list.
+     * An entry in the topic list.
      *
-     * @param viewOf of a view the prefix of the topics that it shows, if the library tells; empty for other topics
+     * @param viewOf the prefix of the topics that a view covers; empty for other topics, or if the client library
+     *     does not report it
      */
     record Listing(String name, Uuid id, boolean internal, Optional<String> viewOf) {}
 
-    /** What is told of a topic before its partitions. */
+    /** The topic-level fields, which are reported before the partitions. */
     record Summary(Listing topic, int partitions, int replicationFactor, Map<String, String> settings) {}
 
-    /** A partition; the leader is -1 when there is none. */
+    /** A partition. The leader is -1 if there is none. */
     record Partition(int number, int leader, List<Integer> replicas, List<Integer> isr) {}
 
-    /** Hears of topics one after the other. */
+    /** Receives topic descriptions, one topic at a time. */
     interface Visitor {
         void onTopic(Summary topic);
 
-        /** The next partition of that topic. */
+        /** Receives the next partition of the current topic. */
         void onPartition(Partition partition);
 
-        /** The topic is told. */
+        /** Marks the end of the current topic. */
         void onEnd();
 
-        /** A topic that was asked for cannot be described. */
+        /** Reports a requested topic that cannot be described. */
         void onFailure(String topic, Throwable reason);
     }
 
-    /** Tells of all topics whose names begin with {@code prefix}, internal ones too. */
+    /** Lists all topics whose names start with {@code prefix}, including internal topics. */
     void list(String prefix, Consumer<Listing> each);
 
     /**
      * Describes topics.
      *
-     * @param names none for all that begin with {@code prefix}
-     * @param allSettings whether settings that have their default are told too
+     * @param names the topics, or empty for all topics that start with {@code prefix}
+     * @param allSettings whether to include configs that have their default value
      */
     void describe(Collection<String> names, String prefix, boolean allSettings, Visitor visitor);
 
     /**
-     * How many partitions a topic has.
+     * Returns the partition count of a topic.
      *
-     * @throws CliException when it does not exist
+     * @throws CliException if the topic does not exist
      */
     int partitionCount(String topic);
 
-    /** How many topics there are whose names begin with {@code prefix}, without internal ones. */
+    /** Counts the non-internal topics whose names start with {@code prefix}. */
     long count(String prefix, Progress progress);
 
     /**
-     * Deletes all topics whose names begin with {@code prefix} but internal ones, some at a time.
+     * Deletes all non-internal topics whose names start with {@code prefix}, in batches.
      *
-     * @param failed told of what stays against the will of the caller
-     * @return how many are gone; one that went meanwhile by itself does not count
+     * @param failed receives the topics that could not be deleted
+     * @return the number of topics deleted, excluding those that were deleted concurrently
      */
     long delete(String prefix, Progress progress, BiConsumer<String, Throwable> failed);
 
     @Override
     void close();
 
-    /** Page by page with Braid's own client; with Kafka's where that has settings, or the broker gives no pages. */
+    /**
+     * Opens a paged catalog, or one based on Kafka's admin client if the options require that client or the broker does
+     * not support paging.
+     */
     static TopicCatalog open(ClientOptions options) {
         return open(options, PagedTopicCatalog::offered);
     }
 
-    /** For {@link #count} and {@link #delete}, which brokers do by themselves where they can. */
+    /** Opens a catalog for {@link #count} and {@link #delete}, which run on the brokers if they support it. */
     static TopicCatalog openToDelete(ClientOptions options) {
         return open(options, PagedTopicCatalog::deletes);
     }

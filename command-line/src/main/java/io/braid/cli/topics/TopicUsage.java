@@ -13,21 +13,22 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Sums over topics whose names begin alike, put together from what each broker stores: a stretch of topics at a time, so that memory
- * does not grow with them. Used by one thread; methods block.
+ * Aggregates the usage of topics by name prefix from the data of each broker. Processes one range of topics at a time,
+ * so memory use does not grow with the topic count. Confined to one thread; methods block.
  */
 final class TopicUsage {
     private final PageClient pages;
     private final String prefix;
     private final String separator;
     private final boolean stored;
-    private TopicSum open = TopicSum.none(""); // may go on in the next stretch
+    private TopicSum open = TopicSum.none(""); // may continue in the next range
 
     /**
-     * Says what to sum up.
+     * Creates an aggregation.
      *
-     * @param separator one sum for each text behind the prefix that ends with it; "" for one sum of all
-     * @param stored whether records and bytes are wanted too
+     * @param separator groups topics by the name component after the prefix that ends with this separator; "" for a
+     *     single total
+     * @param stored whether to include record and byte counts
      */
     TopicUsage(PageClient pages, String prefix, String separator, boolean stored) {
         this.pages = pages;
@@ -37,9 +38,9 @@ final class TopicUsage {
     }
 
     /**
-     * Tells the sums in the order of their prefixes; none when there is no topic.
+     * Passes the sums to the consumer in prefix order, or none if no topic matches.
      *
-     * @param progress hears of topics
+     * @param progress counts the topics
      */
     void forEach(Consumer<TopicSum> each, Progress progress) {
         List<Integer> brokers = pages.brokers();
@@ -72,7 +73,10 @@ final class TopicUsage {
                 TopicSumsResponse.class);
     }
 
-    /** What another broker stores of the same stretch. Topics and partitions were counted by the first one. */
+    /**
+     * Adds the records and bytes that another broker stores for the same range. The first broker has already counted
+     * the topics and partitions.
+     */
     private void addStored(int broker, TopicPlace from, TopicPlace end, Map<String, TopicSum> sums) {
         TopicPlace next = from;
         do {

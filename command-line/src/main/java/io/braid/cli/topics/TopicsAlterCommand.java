@@ -25,23 +25,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes a topic. */
 @Command(
         name = "alter",
-        description = "Adds partitions or replicas to a topic, or changes its settings.",
+        description = "Add partitions or replicas to a topic, or change its configuration.",
         sortOptions = false)
 final class TopicsAlterCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String name = "";
 
-    @Option(names = "--partitions", paramLabel = "N", description = "New number of partitions, more than there are.")
+    @Option(names = "--partitions", paramLabel = "N", description = "Increase the partition count to N.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "New number of replicas, more than there are, of the topic's pool: of all topics in it.")
+            description = "Increase the replication factor to N. Applies to all topics in the topic's pool.")
     private Optional<Integer> replicationFactor = Optional.empty();
 
     @Option(
@@ -49,14 +48,13 @@ final class TopicsAlterCommand implements Callable<Integer> {
             arity = "1",
             paramLabel = "true|false",
             description =
-                    "Whether a replica that is not in sync may lead where no other can, in the topic's pool: for all"
-                            + " topics in it. Acknowledged records may be lost then.")
+                    "Whether an out-of-sync replica may become leader when no in-sync replica is available, which" + " can lose acknowledged records. Applies to all topics in the topic's pool.")
     private Optional<Boolean> uncleanElection = Optional.empty();
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Sets a setting.")
+    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Set a topic config.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
-    @Option(names = "--delete-config", paramLabel = "KEY", description = "Puts a setting back to its default.")
+    @Option(names = "--delete-config", paramLabel = "KEY", description = "Reset a topic config to its default.")
     private List<String> deleted = new ArrayList<>();
 
     @Mixin
@@ -73,8 +71,7 @@ final class TopicsAlterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (partitions.isEmpty() && configs.isEmpty() && deleted.isEmpty() && !altersPool()) {
-            throw CliException.usage("nothing to alter: give --partitions, --replication-factor, --unclean-election,"
-                    + " --config or --delete-config");
+            throw CliException.usage("nothing to alter: specify --partitions, --replication-factor, --unclean-election, --config" + " or --delete-config");
         }
         try (TopicsClient client = TopicsClient.connect(console, options)) {
             boolean altered = alterConfigs(client) && alterPartitions(client) && alterPool();
@@ -125,7 +122,7 @@ final class TopicsAlterCommand implements Callable<Integer> {
         return true;
     }
 
-    /** Topics share the shards of a pool, and so what is altered of it. */
+    /** Prints the other topics that the change affects, because they share the pool's shards. */
     private void tellOthers(PoolTopics pool) {
         List<String> others =
                 pool.names().stream().filter(other -> !other.equals(name)).toList();
@@ -133,9 +130,7 @@ final class TopicsAlterCommand implements Callable<Integer> {
         List<String> altered = new ArrayList<>();
         replicationFactor.ifPresent(factor -> altered.add("replication factor " + factor));
         uncleanElection.ifPresent(unclean -> altered.add("unclean election " + (unclean ? "on" : "off")));
-        String line = "pool " + pool.poolId() + " has " + String.join(" and ", altered) + " now, with "
-                + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others))
-                + more;
+        String line = "pool " + pool.poolId() + " now has " + String.join(" and ", altered) + ", which also affects " + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others)) + more;
         if (options.json()) {
             Map<String, Object> told = new LinkedHashMap<>();
             told.put("pool", pool.poolId());

@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on topics. */
+/** The {@code braid topics} command group. */
 @Command(
         name = "topics",
-        description = "Creates, lists, describes, alters and deletes topics.",
+        description = "Create, list, describe, alter and delete topics.",
         synopsisSubcommandLabel = "COMMAND")
 public final class TopicsCommand {
     private TopicsCommand() {}

@@ -21,26 +21,25 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates topics. */
-@Command(name = "create", description = "Creates topics.", sortOptions = false)
+@Command(name = "create", description = "Create topics.", sortOptions = false)
 final class TopicsCreateCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Their names.")
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topic names.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions. Default: the broker's num.partitions.")
+    @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions. Default: the broker's num.partitions.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "Replicas. Default: the broker's default.replication.factor.")
+            description = "The number of replicas. Default: the broker's default.replication.factor.")
     private Optional<Short> replicationFactor = Optional.empty();
 
     @Option(
             names = "--view-of",
             paramLabel = "TEXT",
-            description = "Makes a view: a topic that shows all those whose names begin so.")
+            description = "Create a view: a topic that exposes the records of all topics with this name prefix.")
     private Optional<String> viewOf = Optional.empty();
 
     @Option(
@@ -49,10 +48,10 @@ final class TopicsCreateCommand implements Callable<Integer> {
             description = "A setting: see docs/reference/configuration.md.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
-    @Option(names = "--if-not-exists", description = "A topic that exists already is no failure.")
+    @Option(names = "--if-not-exists", description = "Do not fail if a topic already exists.")
     private boolean ifNotExists;
 
-    @Option(names = "--validate-only", description = "Only says whether the topics could be created.")
+    @Option(names = "--validate-only", description = "Only check whether the topics could be created.")
     private boolean validateOnly;
 
     @Mixin

@@ -21,24 +21,23 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Deletes topics. */
-@Command(name = "delete", description = "Deletes topics with all their records.", sortOptions = false)
+@Command(name = "delete", description = "Delete topics and all their records.", sortOptions = false)
 final class TopicsDeleteCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Their names.")
+    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topic names.")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
             description =
-                    "In place of names: all topics whose names begin so, but no internal ones. Says how many there are, and asks.")
+                    "Delete all non-internal topics whose names start with this prefix. Shows their count and" + " asks for confirmation.")
     private String prefix;
 
-    @Option(names = "--yes", description = "Deletes what begins with --prefix without asking.")
+    @Option(names = "--yes", description = "With --prefix, do not ask for confirmation.")
     private boolean yes;
 
-    @Option(names = "--if-exists", description = "A topic that does not exist is no failure.")
+    @Option(names = "--if-exists", description = "Do not fail if a topic does not exist.")
     private boolean ifExists;
 
     @Mixin
@@ -53,7 +52,7 @@ final class TopicsDeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (names.isEmpty() == (prefix == null)) {
-            throw CliException.usage("name topics, or a --prefix of their names");
+            throw CliException.usage("specify either topic names or --prefix");
         }
         if (prefix != null) {
             return new PrefixDeletion(console, options, prefix).run(yes);

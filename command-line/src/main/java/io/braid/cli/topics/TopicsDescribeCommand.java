@@ -18,17 +18,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Describes topics. */
-@Command(name = "describe", description = "Prints the partitions and the settings of topics.", sortOptions = false)
+@Command(name = "describe", description = "Show the partitions and configuration of topics.", sortOptions = false)
 final class TopicsDescribeCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Their names; none: all topics.")
+    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topic names. Default: all topics.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "All topics whose names begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "All topics whose names start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--all-configs", description = "Settings that have their default too.")
+    @Option(names = "--all-configs", description = "Include configs that have their default value.")
     private boolean allConfigs;
 
     @Mixin
@@ -43,7 +42,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (!names.isEmpty() && !prefix.isEmpty()) {
-            throw CliException.usage("name topics or a --prefix, not both");
+            throw CliException.usage("specify topic names or --prefix, not both");
         }
         try (TopicCatalog topics = TopicCatalog.open(options);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
@@ -53,7 +52,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints each piece as it comes: a topic can have very many partitions. */
+    /** Streams its output, because a topic can have very many partitions. */
     private abstract class Printer implements TopicCatalog.Visitor {
         private final Progress progress;
         private boolean failed;
@@ -106,7 +105,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
         public void onEnd() {}
     }
 
-    /** One object a topic, on one line. */
+    /** Prints one JSON object per topic, on one line. */
     private final class JsonPrinter extends Printer {
         private boolean first;
 

@@ -12,14 +12,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists topics. */
-@Command(name = "list", description = "Prints the names of topics, and of views what they show.", sortOptions = false)
+@Command(name = "list", description = "List topics. For a view, also shows the prefix that it covers.", sortOptions = false)
 final class TopicsListCommand implements Callable<Integer> {
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--internal", description = "Internal topics too.")
+    @Option(names = "--internal", description = "Include internal topics.")
     private boolean internal;
 
     @Mixin

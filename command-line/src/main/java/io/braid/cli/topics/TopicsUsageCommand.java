@@ -21,39 +21,38 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Sums up topics by how their names begin. */
 @Command(
         name = "usage",
         description = {
-            "Prints how many topics, partitions, records and bytes there are together.",
-            "Records are counted from where logs start to where they end; bytes are those of one replica."
+            "Show the total number of topics, partitions, records and bytes.",
+            "Records are counted from the log start offset to the log end offset. Bytes are counted for" + " one replica."
         },
         sortOptions = false)
 final class TopicsUsageCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /** Sums that are remembered from one look to the next. */
+    /** The maximum number of sums to keep between the two samples. */
     private static final int MAX_SAMPLED = 100_000;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names start with this prefix.")
     private String prefix = "";
 
     @Option(
             names = "--by-level",
-            description = "A line for each text that names have behind the prefix up to the next separator.")
+            description = "Group topics by the name component after the prefix.")
     private boolean byLevel;
 
     @Option(
             names = "--separator",
             paramLabel = "TEXT",
             defaultValue = ".",
-            description = "What ends a level. Default: ${DEFAULT-VALUE}")
+            description = "The separator between name components. Default: '${DEFAULT-VALUE}'.")
     private String separator;
 
     @Option(
             names = "--sample",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "Looks twice, so many seconds apart, for what is written a second.")
+            description = "Measure the write rate over SECONDS.")
     private int sampleSeconds;
 
     @Mixin
@@ -72,11 +71,11 @@ final class TopicsUsageCommand implements Callable<Integer> {
         }
         if (options.hasProperties()) {
             throw CliException.usage(
-                    "this command takes neither --property nor settings that only Kafka's clients have");
+                    "this command does not support --property, or properties that only Kafka's clients have");
         }
         try (PageClient pages = new PageClient(options, PATIENCE)) {
             if (!pages.offered(PageApis.TOPIC_SUMS)) {
-                throw CliException.failed("not all brokers can sum up topics: they are older, or not Braid's");
+                throw CliException.failed("not all brokers can report topic usage: some run an older release, or are not Braid brokers");
             }
             Map<String, TopicSum> before = new HashMap<>();
             long beganNs = System.nanoTime();
@@ -99,7 +98,7 @@ final class TopicsUsageCommand implements Callable<Integer> {
     private static void remember(Map<String, TopicSum> sums, TopicSum sum) {
         sums.put(sum.prefix(), sum);
         if (sums.size() > MAX_SAMPLED) {
-            throw CliException.usage("more than " + MAX_SAMPLED + " lines: --sample needs a longer --prefix");
+            throw CliException.usage("--sample supports at most " + MAX_SAMPLED + " lines of output; use a longer --prefix");
         }
     }
 
@@ -122,7 +121,10 @@ final class TopicsUsageCommand implements Callable<Integer> {
                                 .collect(Collectors.joining(" ")));
     }
 
-    /** Exact while nothing was deleted between the looks; else records of average size are assumed. */
+    /**
+     * Returns the bytes written between two samples. The result is exact if nothing was deleted in between; otherwise
+     * it assumes records of average size.
+     */
     static double bytesWritten(TopicSum before, TopicSum now) {
         long records = Math.max(0, now.written() - before.written());
         boolean kept = now.written() - now.records() == before.written() - before.records();

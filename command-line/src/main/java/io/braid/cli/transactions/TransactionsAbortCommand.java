@@ -14,16 +14,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Aborts transactions. */
 @Command(
         name = "abort",
         description =
-                "Aborts the open transactions of transactional ids. Their producers are fenced: they get an error, and"
-                        + " have to begin anew.",
+                "Abort the open transactions of transactional ids. This fences their producers, which get an" + " error and must be restarted.",
         sortOptions = false)
 final class TransactionsAbortCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "ID", arity = "1..*", description = "Transactional ids.")
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "The transactional ids.")
     private List<String> ids = List.of();
 
     @Mixin

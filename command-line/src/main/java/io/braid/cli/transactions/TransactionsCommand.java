@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on transactions. */
+/** The {@code braid transactions} command group. */
 @Command(
         name = "transactions",
-        description = "Lists, describes and aborts transactions.",
+        description = "List, describe and abort transactions.",
         synopsisSubcommandLabel = "COMMAND")
 public final class TransactionsCommand {
     private TransactionsCommand() {}

@@ -19,14 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Describes transactional ids. */
 @Command(
         name = "describe",
-        description = "Prints state, producer, start and open partitions of transactional ids.",
+        description = "Show the state, producer, start time and partitions of each transactional id's transaction.",
         sortOptions = false)
 final class TransactionsDescribeCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "ID", arity = "1..*", description = "Transactional ids.")
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "The transactional ids.")
     private List<String> ids = List.of();
 
     @Mixin

@@ -30,10 +30,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists transactional ids. */
 @Command(
         name = "list",
-        description = "Prints the transactional ids with their producer and the state of their latest transaction.",
+        description = "List transactional ids with their producer id and the state of their latest transaction.",
         sortOptions = false)
 final class TransactionsListCommand implements Callable<Integer> {
 
@@ -41,13 +40,13 @@ final class TransactionsListCommand implements Callable<Integer> {
             names = "--state",
             paramLabel = "STATE",
             split = ",",
-            description = "Only those, such as Ongoing or PrepareCommit.")
+            description = "Only transactions in these comma-separated states, such as Ongoing or PrepareCommit.")
     private Set<String> states = new LinkedHashSet<>();
 
     @Option(
             names = "--open-for",
             paramLabel = "SECONDS",
-            description = "Only those whose latest transaction began so long ago.")
+            description = "Only ids whose latest transaction started more than SECONDS ago.")
     private long openForS = -1;
 
     @Mixin
@@ -105,7 +104,7 @@ final class TransactionsListCommand implements Callable<Integer> {
                 .map(name -> {
                     TransactionState state = TransactionState.parse(name);
                     if (state == TransactionState.UNKNOWN) {
-                        throw CliException.usage("--state " + name + " is no state of a transaction");
+                        throw CliException.usage("--state " + name + " is not a valid transaction state");
                     }
                     return state;
                 })

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
-/** The text of a properties file of a Kafka client that logs in by a password. */
+/** Generates the properties file of a Kafka client that authenticates with a password. */
 final class ClientFile {
     private static final String USUAL_MECHANISM = "SCRAM-SHA-512";
     private static final String PLAIN = "PLAIN";
@@ -20,16 +20,15 @@ final class ClientFile {
     private ClientFile() {}
 
     /**
-     * For another user, who is to reach the same listener.
+     * Returns the properties with which another user connects to the same listener.
      *
-     * @param own properties of a client that does
-     * @throws CliException nobody logs in there
+     * @param own the properties of a client that already connects to it
+     * @throws CliException if the listener does not use SASL
      */
     static String forUser(String user, String password, Map<String, String> own) {
         String protocol = own.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT");
         if (!protocol.startsWith("SASL_")) {
-            throw CliException.usage("--generate needs a listener where clients log in: this command uses "
-                    + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG + "=" + protocol);
+            throw CliException.usage("--generate requires a SASL listener, but this command uses " + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG + "=" + protocol);
         }
         String mechanism = own.getOrDefault(SaslConfigs.SASL_MECHANISM, USUAL_MECHANISM);
         if (!mechanism.equals(PLAIN) && !mechanism.startsWith("SCRAM-")) {
@@ -48,7 +47,7 @@ final class ClientFile {
                 (mechanism.equals(PLAIN) ? PlainLoginModule.class : ScramLoginModule.class).getName()
                         + " required username=" + quoted(user) + " password=" + quoted(password) + ";");
         new TreeMap<>(own).forEach((key, value) -> {
-            if (key.startsWith("ssl.") && !key.startsWith("ssl.key")) { // the key is the other client's own
+            if (key.startsWith("ssl.") && !key.startsWith("ssl.key")) { // the private key belongs to the other client
                 lines.put(key, key.equals(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG) ? absolute(value) : value);
             }
         });
@@ -65,7 +64,7 @@ final class ClientFile {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
-    /** As every reader of properties takes it, those too that know only Latin-1. */
+    /** Escapes a value so that every properties parser can read it, including those that support only Latin-1. */
     private static String escaped(String value) {
         return value.chars()
                 .mapToObj(c ->

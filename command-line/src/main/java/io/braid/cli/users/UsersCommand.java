@@ -4,10 +4,10 @@ import io.braid.cli.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands on users. */
+/** The {@code braid users} command group. */
 @Command(
         name = "users",
-        description = "Sets passwords of users, lists and deletes users.",
+        description = "Set passwords, and list and delete users.",
         synopsisSubcommandLabel = "COMMAND")
 public final class UsersCommand {
     private UsersCommand() {}

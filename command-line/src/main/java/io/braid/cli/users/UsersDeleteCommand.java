@@ -16,14 +16,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Takes a user's passwords away. */
 @Command(
         name = "delete",
-        description = "Deletes a user's passwords, so that nobody logs in with them again. ACLs and quotas stay.",
+        description = "Delete a user's credentials, so that the user can no longer authenticate. ACLs and quotas remain.",
         sortOptions = false)
 final class UsersDeleteCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "NAME", description = "The user.")
+    @Parameters(paramLabel = "NAME", description = "The user name.")
     private String user;
 
     @Mixin
@@ -41,10 +40,11 @@ final class UsersDeleteCommand implements Callable<Integer> {
             UserScramCredentialsDescription known =
                     admin.describeUserScramCredentials().all().get().get(user);
             if (known == null) {
-                throw CliException.failed("there is no user " + user);
+                throw CliException.failed("user " + user + " does not exist");
             }
             for (ScramCredentialInfo info : known.credentialInfos()) {
-                // One a request: Kafka's brokers, and older ones of Braid, refuse two for a user.
+                // One mechanism per request: Apache Kafka and older Braid brokers reject two changes for the same
+                // user.
                 admin.alterUserScramCredentials(List.of(new UserScramCredentialDeletion(user, info.mechanism())))
                         .all()
                         .get();

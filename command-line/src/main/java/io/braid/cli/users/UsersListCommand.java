@@ -16,10 +16,9 @@ import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists users. */
 @Command(
         name = "list",
-        description = "Prints the users who have passwords, each with the mechanisms of SCRAM that take them.",
+        description = "List the users that have a password, with their SCRAM mechanisms.",
         sortOptions = false)
 final class UsersListCommand implements Callable<Integer> {
 
@@ -41,7 +40,7 @@ final class UsersListCommand implements Callable<Integer> {
         }
     }
 
-    /** By their names. */
+    /** Returns the names of the user's mechanisms. */
     static List<String> mechanisms(UserScramCredentialsDescription description) {
         return description.credentialInfos().stream()
                 .map(info -> info.mechanism())

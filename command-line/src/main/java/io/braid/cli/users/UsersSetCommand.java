@@ -26,13 +26,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sets a user's password. */
 @Command(
         name = "set",
         description = {
-            "Sets a user's password, and makes the user if there is none: the first line of standard input, or what is typed"
-                    + " on a terminal.",
-            "It holds for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN."
+            "Set a user's password, creating the user if necessary. Prompts for the password on a" + " terminal; otherwise reads the first line of standard input.",
+            "The password is valid for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN."
         },
         sortOptions = false)
 final class UsersSetCommand implements Callable<Integer> {
@@ -40,15 +38,14 @@ final class UsersSetCommand implements Callable<Integer> {
     private static final List<ScramMechanism> MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
-    @Parameters(paramLabel = "NAME", description = "The user.")
+    @Parameters(paramLabel = "NAME", description = "The user name.")
     private String user;
 
     @Option(
             names = "--generate",
             paramLabel = "FILE",
             description =
-                    "Makes up a password, and writes a new file with it for --command-config and Kafka's tools, by"
-                            + " which one connects as this command did, but as this user.")
+                    "Generate a random password and write it to a new client properties file, for" + " --command-config and Kafka's tools. The file has this command's connection settings and the" + " user's credentials.")
     private Path file;
 
     @Mixin
@@ -63,7 +60,7 @@ final class UsersSetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, ExecutionException, IOException {
         if (!StandardCharsets.US_ASCII.newEncoder().canEncode(user)) {
-            throw CliException.usage("by SCRAM only users with names in ASCII log in, not " + user);
+            throw CliException.usage("SCRAM supports only ASCII user names, not " + user);
         }
         Optional<String> properties = Optional.empty();
         String password;
@@ -71,7 +68,7 @@ final class UsersSetCommand implements Callable<Integer> {
             password = password();
         } else {
             if (Files.exists(file)) {
-                throw CliException.usage("--generate " + file + ": there is such a file already");
+                throw CliException.usage("--generate " + file + ": the file already exists");
             }
             password = SecretFile.newPassword();
             properties = Optional.of(ClientFile.forUser(user, password, options.given()));
@@ -88,7 +85,7 @@ final class UsersSetCommand implements Callable<Integer> {
                 }
                 throw e;
             }
-            console.line("set the password of " + user + (file == null ? "" : "; " + file + " has it"));
+            console.line("set the password of " + user + (file == null ? "" : " and wrote it to " + file));
             return ExitCode.DONE;
         }
     }
@@ -96,9 +93,9 @@ final class UsersSetCommand implements Callable<Integer> {
     private String password() throws IOException {
         Optional<java.io.Console> terminal = Console.terminal();
         if (terminal.isPresent()) {
-            char[] typed = terminal.get().readPassword("Password of %s: ", user);
-            if (!Arrays.equals(typed, terminal.get().readPassword("Once more: "))) {
-                throw CliException.usage("these are two passwords");
+            char[] typed = terminal.get().readPassword("Password for %s: ", user);
+            if (!Arrays.equals(typed, terminal.get().readPassword("Repeat the password: "))) {
+                throw CliException.usage("the passwords do not match");
             }
             return given(typed == null ? "" : new String(typed));
         }
@@ -115,7 +112,7 @@ final class UsersSetCommand implements Callable<Integer> {
 
     private void set(Admin admin, String password) throws InterruptedException, ExecutionException {
         for (ScramMechanism mechanism : MECHANISMS) {
-            // One a request: Kafka's brokers, and older ones of Braid, refuse two for a user.
+            // One mechanism per request: Apache Kafka and older Braid brokers reject two changes for the same user.
             admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
                             user, new ScramCredentialInfo(mechanism, ITERATIONS), password)))
                     .all()

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** ACLs from the command line, on a node where everybody may do what no ACL is about. */
+/** Manages ACLs on a node that allows access to resources without ACLs. */
 @Timeout(180)
 class AclsCommandTest {
     private static final String[] ACCESS = {
@@ -33,7 +33,7 @@ class AclsCommandTest {
     }
 
     @Test
-    void aTenantsPrefixIsClosedToOthersUntilTheAclsAreDeleted() throws Exception {
+    void tenantPrefixIsDeniedToOthersUntilAclsAreDeleted() throws Exception {
         try (TestNode node = TestNode.start(data, ACCESS)) {
             assertThat(run(node, "topics", "create", "shop.orders").code()).isZero();
             assertThat(run(node, "topics", "create", "open").code()).isZero();
@@ -58,7 +58,7 @@ class AclsCommandTest {
             assertThat(all.lines()).hasSize(3);
             assertThat(run(node, "acls", "list", "--property", "request.timeout.ms=60000")
                             .out())
-                    .as("in one answer, by Kafka's client")
+                    .as("unpaged, with Kafka's client")
                     .isEqualTo(all);
             assertThat(run(node, "acls", "delete").code()).isEqualTo(ExitCode.USAGE);
             assertThat(run(node, "acls", "delete", "shop").out().lines()).hasSize(3);

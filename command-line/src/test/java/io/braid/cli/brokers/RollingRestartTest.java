@@ -71,7 +71,7 @@ class RollingRestartTest {
         }
     }
 
-    /** As an operator does before he stops a node. */
+    /** Waits for the restart check to pass, as an operator would before stopping a node. */
     private static void awaitSafe(TestCluster<TestNode> cluster, int id) throws InterruptedException {
         CommandLineRun check;
         do {
@@ -81,7 +81,7 @@ class RollingRestartTest {
         } while (check.code() != 0);
     }
 
-    /** The only member of a group: reads everything once and commits after each poll. */
+    /** The only member of a group. Reads every record once and commits after each poll. */
     private static final class Follower extends Thread {
         final List<String> errors = new ArrayList<>(); // read after the thread has ended
         private final KafkaConsumer<byte[], byte[]> consumer;

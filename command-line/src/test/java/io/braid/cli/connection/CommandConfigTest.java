@@ -24,7 +24,7 @@ class CommandConfigTest {
     }
 
     @Test
-    void everyKindOfCommandUsesTheBrokersOfTheFile(@TempDir Path directory) throws Exception {
+    void everyKindOfCommandUsesBootstrapServersFromFile(@TempDir Path directory) throws Exception {
         try (TestNode node = TestNode.start(directory.resolve("data"))) {
             Path file = Files.writeString(directory.resolve("client"), "bootstrap.servers=" + node.bootstrap() + "\n");
 

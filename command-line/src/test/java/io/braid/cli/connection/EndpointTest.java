@@ -25,7 +25,7 @@ class EndpointTest {
         ", , SASL_SSL://file:1, true, , file:1",
         ", , , true, , 127.0.0.1:9092"
     })
-    void commandLineRanksAboveTheEnvironment(
+    void commandLineOverridesEnvironment(
             String option, String property, String file, boolean explicit, String variable, String expected) {
         assertThat(Endpoint.BROKERS.resolve(
                         option,
@@ -36,7 +36,7 @@ class EndpointTest {
     }
 
     @Test
-    void fileThatNamesOnlyTheOtherKindOfListenerNeverSelectsTheLocalNode() {
+    void fileWithOnlyTheOtherListenerKindNeverSelectsLocalNode() {
         Endpoint.ConfigFile brokers = new Endpoint.ConfigFile(Map.of("bootstrap.servers", "a:1"), true);
         Endpoint.ConfigFile controllers = new Endpoint.ConfigFile(Map.of("bootstrap.controllers", "a:1"), true);
 

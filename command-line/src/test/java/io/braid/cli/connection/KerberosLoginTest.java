@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is a service of a Kerberos realm, and commands that show it tickets. */
+/** Runs commands with Kerberos tickets against a node that is a service in the realm. */
 @Timeout(180)
 class KerberosLoginTest {
     private static final String REALM = "BRAID.TEST";
@@ -43,7 +43,7 @@ class KerberosLoginTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             realm.setKdcTcpPort(free.getLocalPort());
         }
-        realm.init(); // also tells this JVM of the realm
+        realm.init(); // also configures the realm for this JVM
         realm.start();
         for (String principal : List.of(SERVICE, "alice@" + REALM, "admin/ops@" + REALM)) {
             realm.createPrincipal(principal);
@@ -76,7 +76,7 @@ class KerberosLoginTest {
     }
 
     @Test
-    void whoHasATicketIsTheUserThatTheRulesMakeOfHisPrincipal() throws Exception {
+    void principalIsMappedToUserByRules() throws Exception {
         String administrator = "admin/ops@" + REALM;
         assertThat(run(administrator, "topics", "create", "t").err()).isEmpty();
         assertThat(run(administrator, "consume", "t", "--from-beginning", "--exit-at-end")
@@ -94,7 +94,7 @@ class KerberosLoginTest {
     }
 
     @Test
-    void aNodeThatNobodyThereKnowsDoesNotStart() {
+    void nodeWithUnknownPrincipalDoesNotStart() {
         String jaas = login("kafka/elsewhere@" + REALM);
         assertThatThrownBy(() -> TestNode.start(
                         directory.resolve("unknown"),

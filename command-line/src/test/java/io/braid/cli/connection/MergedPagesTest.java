@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MergedPagesTest {
 
-    /** Gives two entries at a time; a page may be empty though more come. */
+    /** Returns two entries per page. A page may be empty even though more follow. */
     private static Function<String, MergedPages.Page<String>> place(String... entries) {
         return after -> {
             int from = after.isEmpty() ? 0 : Integer.parseInt(after);
@@ -22,7 +22,7 @@ class MergedPagesTest {
     }
 
     @Test
-    void placesAreReadAsOneListInOrder() {
+    void sourcesAreMergedInOrder() {
         List<String> told = new ArrayList<>();
         MergedPages.forEach(
                 List.of(place("a", "d", "", "", "e"), place(), place("b", "c", "d", "f"), place("", "", "g")),

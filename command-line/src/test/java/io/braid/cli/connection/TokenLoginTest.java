@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that log in by a token, out of a file or from a server that gives them out. */
+/** Runs commands that authenticate with a token from a file or from a token endpoint. */
 @Timeout(180)
 class TokenLoginTest {
     private static final String LOGIN = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
@@ -59,13 +59,13 @@ class TokenLoginTest {
     }
 
     @Test
-    void aTokenComesFromAFile() throws Exception {
+    void tokenIsReadFromFile() throws Exception {
         Path token = Files.writeString(directory.resolve("token"), signer.make("braid", 10));
         assertEveryClientWorks("from-file", LOGIN + ";", token.toUri().toString());
     }
 
     @Test
-    void aTokenComesFromAServerThatKnowsTheClient() throws Exception {
+    void tokenIsFetchedFromEndpointWithClientCredentials() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/token", TokenLoginTest::giveToken);
         server.start();
@@ -80,14 +80,14 @@ class TokenLoginTest {
     }
 
     @Test
-    void aTokenForSomethingElseIsRefused() throws Exception {
+    void tokenForAnotherAudienceIsRejected() throws Exception {
         Path token = Files.writeString(directory.resolve("other"), signer.make("another", 10));
         CommandLineRun run = run(LOGIN + ";", token.toUri().toString(), "topics", "list");
         assertThat(run.code()).isEqualTo(ExitCode.FAILED);
         assertThat(run.err()).containsIgnoringCase("authentication failed");
     }
 
-    /** Kafka's Admin, Braid's producer and consumer, and the requests of operators. */
+    /** Covers Kafka's admin client, Braid's producer and consumer, and the operator client. */
     private static void assertEveryClientWorks(String topic, String jaas, String url) throws Exception {
         assertThat(run(jaas, url, "topics", "create", topic).err()).isEmpty();
         assertThat(run(jaas, url, "topics", "list").out()).contains(topic);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who talks to a listener in another way than it speaks is told so, at once. */
+/** A client whose security protocol does not match the listener gets an immediate, specific error. */
 @Timeout(180)
 class WrongProtocolTest {
     private static final List<String> PROTOCOLS = List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -78,7 +78,7 @@ class WrongProtocolTest {
                 "SASL_SSL | PLAINTEXT | speaks no TLS, and this client does: security.protocol must be PLAINTEXT",
                 "SASL_SSL | SASL_PLAINTEXT | speaks no TLS, and this client does: security.protocol must be SASL_PLAINTEXT",
             })
-    void whatIsWrongIsSaidByName(String client, String listener, String what) throws Exception {
+    void errorNamesTheMismatch(String client, String listener, String what) throws Exception {
         String at = node.bootstrap(PROTOCOLS.indexOf(listener));
         Map<String, String> settings = settings(client);
 
@@ -102,7 +102,7 @@ class WrongProtocolTest {
 
     @ParameterizedTest
     @CsvSource({"SCRAM-SHA-256", "NTLM"})
-    void aMechanismThatTheListenerDoesNotHaveIsNamedWithThoseItHas(String mechanism) throws Exception {
+    void errorForUnsupportedMechanismListsEnabledMechanisms(String mechanism) throws Exception {
         Map<String, String> settings = settings("SASL_PLAINTEXT");
         settings.put("sasl.mechanism", mechanism);
         String at = node.bootstrap(PROTOCOLS.indexOf("SASL_PLAINTEXT"));
@@ -112,7 +112,7 @@ class WrongProtocolTest {
 
     @ParameterizedTest
     @CsvSource({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"})
-    void whoTalksInTheRightWayIsServed(String protocol) throws Exception {
+    void matchingProtocolSucceeds(String protocol) throws Exception {
         String at = node.bootstrap(PROTOCOLS.indexOf(protocol));
         assertThat(run(settings(protocol), "topics", "list", "--bootstrap", at).err())
                 .isEmpty();

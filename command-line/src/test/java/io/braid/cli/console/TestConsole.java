@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** A console in memory. */
+/** An in-memory console. */
 public final class TestConsole {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

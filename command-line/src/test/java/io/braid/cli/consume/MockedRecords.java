@@ -13,7 +13,7 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Records of Kafka's {@link org.apache.kafka.clients.consumer.MockConsumer}. */
+/** A record source backed by Kafka's {@link org.apache.kafka.clients.consumer.MockConsumer}. */
 final class MockedRecords implements RecordSource {
     private static final int NO_EPOCH = -1;
 

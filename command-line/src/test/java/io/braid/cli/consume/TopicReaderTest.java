@@ -77,7 +77,7 @@ class TopicReaderTest {
         "-3, 17, 3",
         "-100, 10, 10",
     })
-    void readsFromWhereItIsToldToTheEnd(String start, long first, int count) {
+    void readsFromStartOffsetToEnd(String start, long first, int count) {
         TestConsole console = new TestConsole();
         try (MockConsumer<byte[], byte[]> consumer = consumer(1)) {
             TopicReader reader = reader(consumer, console);
@@ -93,7 +93,9 @@ class TopicReaderTest {
                         .toList());
     }
 
-    /** A topic t of very many partitions, each with the records 10 to 19 when it is looked at, and one more when it is read. */
+    /**
+     * A topic t with very many partitions. Each has records 10 to 19 when it is scanned, and one more when it is read.
+     */
     private static final class Wide implements RecordSource {
         private final int partitions;
         private final Map<TopicPartition, Long> positions = new HashMap<>();
@@ -163,7 +165,7 @@ class TopicReaderTest {
     }
 
     @Test
-    void readsMorePartitionsThanItFollowsAtOnce() {
+    void readsMorePartitionsThanOneChunk() {
         int partitions = TopicReader.AT_ONCE + 2;
 
         TestConsole console = readFromOneBeforeTheEnd(new Wide(partitions), OptionalLong.empty());
@@ -176,7 +178,7 @@ class TopicReaderTest {
     }
 
     @Test
-    void readsTheFirstOfVeryManyPartitionsBeforeItLooksAtTheOthers() {
+    void readsFirstChunkBeforeScanningTheRest() {
         Wide topic = new Wide(3 * TopicReader.AT_ONCE);
 
         TestConsole console = readFromOneBeforeTheEnd(topic, OptionalLong.of(5));
@@ -186,7 +188,7 @@ class TopicReaderTest {
     }
 
     @Test
-    void endsAfterTheMostRecordsThatWereAskedFor() {
+    void stopsAfterMaxRecords() {
         TestConsole console = new TestConsole();
         try (MockConsumer<byte[], byte[]> consumer = consumer(2)) {
             TopicReader reader = reader(consumer, console);
@@ -204,11 +206,11 @@ class TopicReaderTest {
             delimiter = '|',
             value = {
                 "missing | 0 | 10 | topic missing does not exist",
-                "t       | 7 | 10 | topic t has no partition 7: it has 0 to 1",
-                "t       | 1 | 9  | partition 1: offset 9 is outside of 10 to 20",
-                "t       | 1 | 21 | partition 1: offset 21 is outside of 10 to 20",
+                "t       | 7 | 10 | topic t has no partition 7: its partitions are 0 to 1",
+                "t       | 1 | 9  | partition 1: offset 9 is outside the range 10 to 20",
+                "t       | 1 | 21 | partition 1: offset 21 is outside the range 10 to 20",
             })
-    void whatDoesNotExistIsNamed(String topic, int partition, String offset, String message) {
+    void missingTopicPartitionOrOffsetIsReported(String topic, int partition, String offset, String message) {
         try (MockConsumer<byte[], byte[]> consumer = consumer(2)) {
             TopicReader reader = reader(consumer, new TestConsole());
 

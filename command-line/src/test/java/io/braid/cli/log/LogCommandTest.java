@@ -28,7 +28,7 @@ class LogCommandTest {
     @TempDir
     Path data;
 
-    /** A log of shard 3 with three batches of two partitions, and a log start after the first. */
+    /** Writes a log for shard 3 with three batches in two partitions, and a log start offset after the first batch. */
     private LogDirectory write() throws Exception {
         LogDirectory directory = LogDirectory.open(data, LogConfig.defaults().withMinFreeBytes(0), LogListener.NONE);
         SharedLog log = directory.open(3);
@@ -99,7 +99,7 @@ class LogCommandTest {
     }
 
     @Test
-    void verifyExitsWithOneAndALineForEachProblem() throws Exception {
+    void verifyPrintsEachProblemAndExitsWithOne() throws Exception {
         write().close();
         CommandLineRun good = CommandLineRun.of("log", "verify", data.toString());
         Path segment;
@@ -124,7 +124,7 @@ class LogCommandTest {
     }
 
     @Test
-    void refusesADirectoryInUseUnlessForced() throws Exception {
+    void rejectsDirectoryInUseUnlessForced() throws Exception {
         write().close();
         try (LogDirectory used = LogDirectory.open(data, LogConfig.defaults().withMinFreeBytes(0), LogListener.NONE)) {
             CommandLineRun refused = CommandLineRun.of("log", "verify", data.toString());

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StartArgumentsTest {
 
     @Test
-    void readsWhatANodeIsUsuallyStartedWith() {
+    void parsesCommonStartArguments() {
         assertThat(StartArguments.plain("start")).contains(new StartArguments(null, Map.of(), null));
         assertThat(StartArguments.plain(
                         "start", "--config", "n.properties", "--set", "a=b=c", "--data", "d", "--set", "e="))
@@ -37,7 +37,7 @@ class StartArgumentsTest {
                 "start --sett a=b",
                 "start a b"
             })
-    void leavesTheRestToPicocli(String line) {
+    void leavesOtherFormsToPicocli(String line) {
         assertThat(StartArguments.plain(line.split(" "))).isEmpty();
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class OperatorClientTest {
     @Test
-    void aBrokerThatTakesConnectionsAndDoesNotAnswerIsPassedOver(@TempDir Path data) throws Exception {
+    void unresponsiveBrokerIsSkipped(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data);
                 ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             String both = "127.0.0.1:" + silent.getLocalPort() + "," + node.bootstrap();

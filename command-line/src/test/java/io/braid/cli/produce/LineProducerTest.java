@@ -30,7 +30,7 @@ class LineProducerTest {
                 true, new RoundRobinPartitioner(), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /** A producer of lines to topic t, by Kafka's mock. */
+    /** Creates a line producer for topic t on Kafka's mock producer. */
     private static LineProducer lineProducer(
             MockProducer<byte[], byte[]> producer, Optional<Integer> partition, byte[] separator) {
         RecordSender sender = (record, callback) -> {
@@ -87,7 +87,7 @@ class LineProducerTest {
     }
 
     @Test
-    void lineWithoutItsSeparatorIsNamed() {
+    void lineWithoutSeparatorIsReported() {
         try (MockProducer<byte[], byte[]> producer = producer()) {
             LineProducer sender = lineProducer(producer, Optional.of(0), new byte[] {':'});
 
@@ -98,7 +98,7 @@ class LineProducerTest {
     }
 
     @Test
-    void refusedRecordIsNamedByItsLine() {
+    void rejectedRecordIsReportedWithLineNumber() {
         try (MockProducer<byte[], byte[]> producer = new MockProducer<>(
                 false, new RoundRobinPartitioner(), new ByteArraySerializer(), new ByteArraySerializer())) {
             LineProducer sender = lineProducer(producer, Optional.of(0), NO_KEYS);
@@ -122,7 +122,7 @@ class LineProducerTest {
     }
 
     @Test
-    void emptyInputIsNoRecord() throws IOException {
+    void emptyInputProducesNoRecords() throws IOException {
         try (MockProducer<byte[], byte[]> producer = producer()) {
             lineProducer(producer, Optional.empty(), NO_KEYS).sendAll(lines(NO_KEYS));
 

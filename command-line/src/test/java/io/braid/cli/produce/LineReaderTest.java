@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LineReaderTest {
 
-    /** Hands out a few bytes at a time. */
+    /** Returns a few bytes per read. */
     private static final class Trickle extends InputStream {
         private final InputStream in;
         private final int atOnce;
@@ -75,7 +75,7 @@ class LineReaderTest {
     }
 
     @Property(tries = 300)
-    void linesPutTogetherAreTheInput(
+    void joinedLinesEqualInput(
             @ForAll @Size(max = 400) List<@IntRange(min = -3, max = 12) Integer> values,
             @ForAll @IntRange(min = 1, max = 7) int atOnce)
             throws IOException {

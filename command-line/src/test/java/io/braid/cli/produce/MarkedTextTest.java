@@ -23,14 +23,14 @@ class MarkedTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void markedTextComesAsPlainUtf8(Charset charset) throws IOException {
+    void markedTextIsConvertedToPlainUtf8(Charset charset) throws IOException {
         String text = "été\r\n😀".repeat(5000) + "😀".repeat(20_000) + "\r\r\nlast\r";
         assertThat(new String(read(("\uFEFF" + text).getBytes(charset)), StandardCharsets.UTF_8))
                 .isEqualTo(text.replace("\r\n", "\n"));
     }
 
     @Test
-    void anythingElseComesAsItIs() throws IOException {
+    void unmarkedInputIsUnchanged() throws IOException {
         byte[][] inputs = {
             {},
             {'a'},
@@ -81,7 +81,7 @@ class MarkedTextTest {
     }
 
     @Test
-    void aLineIsThereBeforeTheNextIsTyped() throws IOException {
+    void lineIsAvailableBeforeNextIsTyped() throws IOException {
         InputStream typed = new InputStream() {
             private int count;
 

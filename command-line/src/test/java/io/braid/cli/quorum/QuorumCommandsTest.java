@@ -42,16 +42,16 @@ class QuorumCommandsTest {
                     "--controller",
                     nodes.controller(follower));
             assertThat(removed.out().trim()).startsWith("{\"controller\":" + follower + ",\"outcome\":\"removed\"");
-            ThreeNodes.await("it still votes", () -> quorum(admin).voters().size() == 2);
+            ThreeNodes.await("the removed controller is still a voter", () -> quorum(admin).voters().size() == 2);
             admin.createTopics(List.of(new NewTopic("after", 1, (short) 3)))
                     .all()
                     .get();
-            ThreeNodes.await("a broker stands still", () -> quorum(admin).observers().stream()
+            ThreeNodes.await("a broker's metadata is not advancing", () -> quorum(admin).observers().stream()
                     .allMatch(o -> o.logEndOffset() > describedVersion(nodes)));
         }
     }
 
-    /** What the leader has, as the command line says. */
+    /** Returns the leader's metadata version as the command line reports it. */
     private static long describedVersion(ThreeNodes nodes) {
         String out = CommandLineRun.of("quorum", "status", "--controller", nodes.controller(1))
                 .out();

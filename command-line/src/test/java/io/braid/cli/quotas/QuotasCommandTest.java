@@ -42,7 +42,7 @@ class QuotasCommandTest {
 
             assertThat(run(node, "quotas", "list", "--property", "request.timeout.ms=60000")
                             .out())
-                    .as("in one answer, by Kafka's client")
+                    .as("unpaged, with Kafka's client")
                     .isEqualTo(run(node, "quotas", "list").out());
 
             assertThat(run(node, "quotas", "set", "--prefix", "shop.", "--topics", "1", "--produce", "1e7")

@@ -64,7 +64,7 @@ class RulesCommandTest {
     }
 
     @Test
-    void whatIsWrongIsSaid(@TempDir Path data) throws Exception {
+    void invalidRulesAreReported(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             assertThat(run(node, "rules", "set", "a.", "retention.m=1").err()).contains("did you mean retention.ms?");
             assertThat(run(node, "rules", "set", "a b", "retention.ms=1").err())

@@ -40,7 +40,7 @@ class SecureCommandTest {
     }
 
     @Test
-    void everyCommandWorksOnTheNodeWithTheAdministratorsFileAndNoneWithout() throws Exception {
+    void commandsWorkOnlyWithAdministratorFile() throws Exception {
         CommandLineRun secured = secure();
         assertThat(secured.code()).isZero();
         assertThat(secured.out())
@@ -71,7 +71,7 @@ class SecureCommandTest {
     }
 
     @Test
-    void aSecondRunMakesNewCertificatesOfTheSameAuthorityAndKeepsTheRest() throws Exception {
+    void secondRunRenewsCertificatesWithSameCaAndKeepsOtherFiles() throws Exception {
         secure("a.example");
         Path node = made().resolve("a.example");
         List<Path> kept = List.of(

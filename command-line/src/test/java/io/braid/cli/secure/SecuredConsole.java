@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Comes to the console of a node as a person would who has the files of {@code braid secure}. */
+/** Accesses a node's console with the files that {@code braid secure} generates. */
 final class SecuredConsole {
     private static final Pattern PASSWORD = Pattern.compile("password=\"([^\"]+)\"");
 
@@ -25,7 +25,7 @@ final class SecuredConsole {
         this.made = made;
     }
 
-    /** The status of an answer over TLS to the administrator. */
+    /** Returns the HTTP status of a request that the administrator sends over TLS. */
     int asAdministrator(String path) throws Exception {
         Matcher password = PASSWORD.matcher(Files.readString(made.resolve("client.properties")));
         if (!password.find()) {
@@ -41,7 +41,7 @@ final class SecuredConsole {
         return status(HttpRequest.newBuilder(URI.create("https://" + address + path)));
     }
 
-    /** As probes and scrapers come. */
+    /** Returns the HTTP status of a plaintext request, as probes and scrapers send it. */
     int withoutTls(String path) throws Exception {
         return status(HttpRequest.newBuilder(URI.create("http://" + address + path)));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the secured variants of the files for containers say makes a node that only the administrator gets into. */
+/** Checks that the secured container deployment files configure a node that admits only the administrator. */
 @Timeout(180)
 class SecuredDeploymentTest {
     private static final String INSTALLED = "/etc/braid";
@@ -33,7 +33,7 @@ class SecuredDeploymentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"docker-compose.secure.yml", "deploy/kubernetes/secure/config.yaml"})
-    void aNodeThatIsSetUpSoLetsInTheAdministratorAlone(String file) throws Exception {
+    void securedNodeAdmitsOnlyAdministrator(String file) throws Exception {
         Path made = directory.resolve("secure");
         assertThat(CommandLineRun.of(
                                 "secure",
@@ -70,7 +70,7 @@ class SecuredDeploymentTest {
         }
     }
 
-    /** The variables of the file as keys, for this machine. */
+    /** Converts the file's environment variables to configuration keys for a local node. */
     private static Map<String, String> settings(String file, Path own) throws Exception {
         Map<String, String> environment = new HashMap<>();
         Matcher variable = VARIABLE.matcher(Files.readString(Path.of("..", file)));

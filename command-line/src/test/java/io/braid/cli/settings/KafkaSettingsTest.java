@@ -27,7 +27,7 @@ class KafkaSettingsTest {
         return Consumer.builder("127.0.0.1:1", Deserializer.bytes(), Deserializer.bytes());
     }
 
-    /** Of "a=1 b=2". */
+    /** Parses settings such as "a=1 b=2". */
     private static Map<String, String> settings(String text) {
         Map<String, String> settings = new HashMap<>();
         for (String one : text.split(" ", -1)) {
@@ -70,7 +70,7 @@ class KafkaSettingsTest {
                 "enable.idempotence=true acks=-1          | idempotent=true,",
                 "acks=1                                   | idempotent=false,",
             })
-    void settingsOfProducersHaveTheirCounterparts(String given, String expected) {
+    void producerPropertiesAreMapped(String given, String expected) {
         ProducerBuilder<byte[], byte[]> producer = producer();
 
         assertThat(KafkaSettings.apply(settings(given), producer)).doesNotContainValue(NO_EFFECT);
@@ -101,7 +101,7 @@ class KafkaSettingsTest {
                 "group.id=g enable.auto.commit=false  | autoCommit=false,",
                 "group.id=g auto.commit.interval.ms=9 | autoCommitInterval=PT0.009S,",
             })
-    void settingsOfConsumersHaveTheirCounterparts(String given, String expected) {
+    void consumerPropertiesAreMapped(String given, String expected) {
         ConsumerBuilder<byte[], byte[]> consumer = consumer();
 
         assertThat(KafkaSettings.apply(settings(given), consumer)).doesNotContainValue(NO_EFFECT);
@@ -122,7 +122,7 @@ class KafkaSettingsTest {
                 "max.poll.interval.ms=1000    | maxPollInterval=PT1S,",
                 "partition.assignment.strategy=org.apache.kafka.clients.consumer.StickyAssignor | classicAssignors=[STICKY],",
             })
-    void settingsOfMembersHaveTheirCounterparts(String given, String expected) {
+    void groupPropertiesAreMapped(String given, String expected) {
         ConsumerBuilder<byte[], byte[]> consumer = consumer();
 
         assertThat(KafkaSettings.apply(settings("group.id=g " + given), consumer))
@@ -132,7 +132,7 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void whatHasNoCounterpartIsNamed() {
+    void unmappedPropertiesAreReported() {
         assertThat(KafkaSettings.apply(
                         settings("send.buffer.bytes=3 linger.ms=1 linger.mss=1 ssl.protocol=TLSv1.3"), producer()))
                 .isEqualTo(Map.of("linger.mss", NO_EFFECT, "send.buffer.bytes", NO_EFFECT, "ssl.protocol", NO_EFFECT));
@@ -159,14 +159,14 @@ class KafkaSettingsTest {
                 "linger.ms=soon              | Invalid value soon for configuration linger.ms: Not a number of type LONG",
                 "acks=2                      | Invalid value 2 for configuration acks: String must be one of: all, -1, 0, 1",
                 "compression.type=rar        | Invalid value rar for configuration compression.type: String must be one of: none, gzip, snappy, lz4, zstd",
-                "delivery.timeout.ms=5       | Invalid value 5 for configuration delivery.timeout.ms: must be at least request.timeout.ms and linger.ms together, 30005",
+                "delivery.timeout.ms=5       | Invalid value 5 for configuration delivery.timeout.ms: must be" + " at least request.timeout.ms + linger.ms, which is 30005",
                 "security.protocol=SSL       | Invalid value SSL for configuration security.protocol: only PLAINTEXT can be used here",
                 "acks=1 enable.idempotence=true | Invalid value true for configuration enable.idempotence: requires acks=all",
-                "transactional.id=t          | transactional.id cannot be used here: records are written without transactions",
-                "interceptor.classes=a.B     | interceptor.classes cannot be used here: records go as they are",
-                "partitioner.class=a.B       | partitioner.class cannot be used here: the only one is org.apache.kafka.clients.producer.RoundRobinPartitioner",
+                "transactional.id=t          | transactional.id cannot be used here: transactions are not supported",
+                "interceptor.classes=a.B     | interceptor.classes cannot be used here: interceptors are not" + " supported",
+                "partitioner.class=a.B       | partitioner.class cannot be used here: the only supported" + " partitioner is org.apache.kafka.clients.producer.RoundRobinPartitioner",
             })
-    void wrongValuesAndWhatCannotBeHadAreRefused(String given, String message) {
+    void invalidAndUnsupportedValuesAreRejected(String given, String message) {
         assertThatThrownBy(() -> KafkaSettings.apply(settings(given), producer()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(message);

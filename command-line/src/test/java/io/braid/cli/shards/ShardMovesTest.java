@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes in this JVM whose shards move while clients write, by the command line. */
+/** Moves shards between in-process nodes with the command line while clients produce. */
 @Tag("cluster")
-@SuppressWarnings("try") // the cluster is closed, and used through its field
+@SuppressWarnings("try") // the cluster is closed by try, but used through its field
 @Timeout(180)
 class ShardMovesTest {
     private static final String TOPIC = "t";
@@ -65,7 +65,7 @@ class ShardMovesTest {
                 .contains("may be stopped"));
     }
 
-    /** Ids of the shards with a replica on a node's disk. */
+    /** Returns the ids of the shards that have a replica on a node's disk. */
     private Set<String> onDisk(int node) throws Exception {
         try (Stream<Path> shards = Files.list(cluster.data(node).resolve("shards"))) {
             return shards.map(path -> path.getFileName().toString()).collect(Collectors.toCollection(TreeSet::new));
@@ -73,7 +73,7 @@ class ShardMovesTest {
     }
 
     @Test
-    void aBrokerIsDrainedUnderWritesAndRemoved() throws Exception {
+    void brokerIsDrainedUnderWritesAndRemoved() throws Exception {
         cluster = TestCluster.inThisJvm(data, 3, "shards.per.pool", "2", "default.replication.factor", "2");
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
@@ -106,7 +106,7 @@ class ShardMovesTest {
     }
 
     @Test
-    void aMoveGoesOnWhenItsTargetDiesInTheMiddle() throws Exception {
+    void moveResumesAfterTargetDies() throws Exception {
         cluster = TestCluster.inThisJvm(
                 data,
                 3,
@@ -135,7 +135,7 @@ class ShardMovesTest {
                 CommandLineRun check = braid("brokers", "restart-check", "" + leaves);
                 assertThat(check.code()).isEqualTo(1);
                 assertThat(check.out()).contains("are being moved");
-                // Node 1 is what the command line asks, so the target stays when it is that.
+                // The command line connects to node 1, so keep the target running if it is that node.
                 if (target != 1) {
                     cluster.take(target).close();
                     assertThat(replicas()).contains(leaves, target);
@@ -155,8 +155,8 @@ class ShardMovesTest {
     }
 
     @Test
-    @Timeout(60) // at the first rate the move would take two minutes
-    void theThrottleIsRaisedWhileAShardMoves() throws Exception {
+    @Timeout(60) // at the initial rate, the move would take two minutes
+    void throttleIsRaisedDuringMove() throws Exception {
         cluster = TestCluster.inThisJvm(data, 2, "shards.per.pool", "1", "default.replication.factor", "1");
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
@@ -192,7 +192,7 @@ class ShardMovesTest {
     }
 
     @Test
-    void aTopicGrowsFromOneReplicaToThreeWhenBrokersJoin() throws Exception {
+    void replicationFactorGrowsFromOneToThreeWhenBrokersJoin() throws Exception {
         cluster = TestCluster.inThisJvm(data, 3, "shards.per.pool", "2", "default.replication.factor", "1");
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
@@ -204,7 +204,7 @@ class ShardMovesTest {
                 CommandLineRun alone = braid("brokers", "restart-check", "1");
                 assertThat(alone.out()).contains("too few in-sync replicas");
                 assertThat(done("topics", "alter", TOPIC, "--replication-factor", "3"))
-                        .contains("pool 0 has replication factor 3 now, with 1 other topics: other");
+                        .contains("pool 0 now has replication factor 3, which also affects 1 other topics: other");
                 cluster.awaitInSync(TOPIC, 3);
                 cluster.awaitInSync("other", 3);
                 awaitRestartable(2);
@@ -220,7 +220,7 @@ class ShardMovesTest {
     }
 
     @Test
-    void theJavaAdminUpdatesFeaturesAndUnregistersBrokers() throws Exception {
+    void adminClientUpdatesFeaturesAndUnregistersBrokers() throws Exception {
         cluster = TestCluster.inThisJvm(data, 1);
         try (var closing = cluster) {
             var features = cluster.admin().describeFeatures().featureMetadata().get();
@@ -228,7 +228,7 @@ class ShardMovesTest {
             assertThat(features.supportedFeatures().get("metadata.version").maxVersion())
                     .isEqualTo(level);
             assertThat(done("features", "describe")).contains("feature=metadata.version level=" + level);
-            assertThat(done("features", "upgrade", "--dry-run")).contains("can be raised to " + level);
+            assertThat(done("features", "upgrade", "--dry-run")).contains("can be upgraded to " + level);
             assertThat(done("features", "upgrade")).contains("metadata.version is " + level);
             var update = new FeatureUpdate((short) (level + 1), FeatureUpdate.UpgradeType.UPGRADE);
             Assertions.assertThatThrownBy(() -> cluster.admin()
@@ -244,7 +244,7 @@ class ShardMovesTest {
         }
     }
 
-    /** The broker that is asked may learn of a move later than the one that began it. */
+    /** The queried broker may learn of a move later than the broker that started it. */
     private PartitionReassignment awaitMove() throws Exception {
         while (true) {
             PartitionReassignment move = cluster.admin()

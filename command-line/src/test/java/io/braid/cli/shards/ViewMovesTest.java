@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group reads a view while a broker comes, which brings shards, and all shards move. {@code ViewKillTest} has brokers die. */
+/**
+ * A group consumes a view while a broker joins, which adds shards, and all shards move. {@code ViewKillTest} covers
+ * broker failures.
+ */
 @Tag("cluster")
 @Timeout(180)
 class ViewMovesTest {
@@ -39,7 +42,7 @@ class ViewMovesTest {
     }
 
     @Test
-    void aGroupGetsEachRecordOnceWhileShardsAreAddedAndMoved() throws Exception {
+    void groupReceivesEachRecordOnceWhileShardsAreAddedAndMoved() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(
                 data,
                 3,
@@ -80,10 +83,10 @@ class ViewMovesTest {
         }
     }
 
-    /** The broker that leads a shard leaves it, and the one that does not have it gets it. */
+    /** Moves a shard's replica from its leader to the broker that has none. */
     private static void moveAway(TestCluster<TestNode> cluster, TopicPartitionInfo shard) {
         int absent = 6 - shard.replicas().stream().mapToInt(Node::id).sum();
-        String id = Integer.toString(shard.partition()); // the view has the shards of one pool, in their order
+        String id = Integer.toString(shard.partition()); // the view's partitions are the shards of one pool, in order
         braid(
                 cluster,
                 "shards",

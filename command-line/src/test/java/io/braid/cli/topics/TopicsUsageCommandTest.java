@@ -9,7 +9,7 @@ class TopicsUsageCommandTest {
     private static final TopicSum BEFORE = new TopicSum("a.", 2, 2, 10, 1000, 30);
 
     @Test
-    void whatWasWrittenIsExactWhileNothingIsDeleted() {
+    void bytesWrittenAreExactWithoutDeletions() {
         TopicSum now = new TopicSum("a.", 2, 2, 15, 1700, 35);
 
         assertThat(TopicsUsageCommand.bytesWritten(BEFORE, now)).isEqualTo(700);
@@ -23,7 +23,7 @@ class TopicsUsageCommandTest {
     }
 
     @Test
-    void ofRecordsThatAreAllGoneTheFormerSizeCounts() {
+    void previousAverageSizeIsUsedWhenAllRecordsWereDeleted() {
         TopicSum now = new TopicSum("a.", 2, 2, 0, 0, 40);
 
         assertThat(TopicsUsageCommand.bytesWritten(BEFORE, now)).isEqualTo(1000);

@@ -25,7 +25,7 @@ class TransactionsCommandTest {
     }
 
     @Test
-    void anOpenTransactionIsFoundLookedAtAndAborted(@TempDir Path data) throws Exception {
+    void openTransactionIsListedDescribedAndAborted(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data);
                 KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
                         Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", "x"),

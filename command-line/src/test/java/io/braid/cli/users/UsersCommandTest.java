@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users from the command line, as the administrator of a node where clients log in. */
+/** Manages users as the administrator of a node that requires authentication. */
 @Timeout(180)
 class UsersCommandTest {
     @TempDir
@@ -59,7 +59,7 @@ class UsersCommandTest {
     }
 
     @Test
-    void aUserComesInWithTheFileThatWasMadeUntilTheUserIsDeleted() throws Exception {
+    void generatedFileAuthenticatesUntilUserIsDeleted() throws Exception {
         Path file = directory.resolve("a \"shop\".properties");
         String name = "a \"shop\" of Bob\\n";
         CommandLineRun made = as(administrator, "", "users", "set", name, "--generate", file.toString());
@@ -71,7 +71,7 @@ class UsersCommandTest {
 
         assertThat(as(administrator, "", "users", "set", "admin", "--generate", file.toString())
                         .code())
-                .as("a file that is there")
+                .as("the file already exists")
                 .isEqualTo(ExitCode.USAGE);
 
         Path nowhere = directory.resolve("no directory").resolve("file");
@@ -85,7 +85,7 @@ class UsersCommandTest {
     }
 
     @Test
-    void aPasswordOfStandardInputHoldsForEachMechanism() throws Exception {
+    void passwordFromStandardInputWorksWithEveryMechanism() throws Exception {
         assertThat(as(administrator, "sécret \n", "users", "set", "bob").out()).isEqualTo("set the password of bob\n");
         for (String mechanism : List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")) {
             Path file = Files.writeString(
@@ -101,7 +101,7 @@ class UsersCommandTest {
     }
 
     @Test
-    void theFileOfAnotherKeepsTheWayToTheNodeAndNotTheKey() {
+    void generatedFileKeepsConnectionSettingsButNotPrivateKey() {
         assertThat(ClientFile.forUser(
                         "eve",
                         "p",

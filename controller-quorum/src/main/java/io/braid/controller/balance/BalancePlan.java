@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves, and what comes of them.
+ * A set of moves and its expected result.
  *
- * @param bytesToMove that brokers have to copy
- * @param lowerBoundBytes no plan that ends as even, or empties the same broker, copies less
- * @param before and {@code after}: by broker id, every registered broker
- * @param stuck one line for each shard that should be moved and cannot be
+ * @param bytesToMove the bytes that brokers must copy
+ * @param lowerBoundBytes the minimum that any plan must copy to reach the same balance or drain the same broker
+ * @param before the current load of every registered broker, by id
+ * @param after the loads after the moves
+ * @param stuck one message for each shard that should move but cannot
  */
 public record BalancePlan(
         List<ShardMove> moves,

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes plans. Replicas go from brokers above the average to brokers below it, the largest first that neither takes the one
- * below it nor the other above it; so what is copied is what the difference demands. Only where no replica is small enough,
- * one may overshoot, if that makes the largest load smaller. Leadership is evened out by the order of replicas, for which
- * nothing is copied. Racks are kept apart as they are. Deterministic.
+ * Computes balance and drain plans. Replicas move from brokers above the average load to brokers below it, starting
+ * with the largest replica that takes neither broker past the average, so only the imbalance is copied. If no replica
+ * is small enough, a move may overshoot, provided that it reduces the highest load. Leadership is balanced by
+ * reordering replicas, which copies nothing. Moves preserve rack diversity. Deterministic.
  */
 public final class Balancer {
     private final Layout layout;
@@ -27,10 +27,10 @@ public final class Balancer {
     }
 
     /**
-     * A plan that makes running brokers that are not cordoned even; the others keep what they have.
+     * Plans to balance the running, uncordoned brokers. Other brokers keep their replicas.
      *
-     * @param loads by shard id
-     * @param tolerance part of the average that a broker may be off, such as 0.05
+     * @param loads the loads by shard id
+     * @param tolerance the allowed deviation from the average as a fraction, such as 0.05
      */
     public static BalancePlan balance(ClusterImage image, Map<Integer, ShardLoad> loads, Goal goal, double tolerance) {
         Layout layout = new Layout(image, loads);
@@ -48,7 +48,7 @@ public final class Balancer {
         return plan(layout, before, bound, List.of());
     }
 
-    /** A plan that takes every shard off a broker. */
+    /** Plans to move all replicas off a broker. */
     public static BalancePlan drain(ClusterImage image, Map<Integer, ShardLoad> loads, int brokerId) {
         Layout layout = new Layout(image, loads);
         Map<Integer, BrokerLoad> before = layout.brokerLoads();
@@ -62,11 +62,11 @@ public final class Balancer {
                 Comparator.comparingLong((Integer shard) -> -layout.load(shard).bytes()));
         for (int shard : shards) {
             if (!layout.movable(shard)) {
-                stuck.add("shard " + shard + " is being moved: try again when that is done");
+                stuck.add("shard " + shard + " is being moved; try again when the move completes");
             } else if (balancer.leave(shard, brokerId)) {
                 bound += layout.load(shard).bytes();
             } else {
-                stuck.add("shard " + shard + " has no other broker to go to: replicas " + layout.replicas(shard));
+                stuck.add("no other broker is available for shard " + shard + " with replicas " + layout.replicas(shard));
             }
         }
         return plan(layout, before, bound, stuck);
@@ -76,7 +76,10 @@ public final class Balancer {
         return new BalancePlan(layout.moves(), layout.bytesToMove(), bound, before, layout.brokerLoads(), stuck);
     }
 
-    /** To the broker with the least that keeps the racks apart best; false if there is none. */
+    /**
+     * Moves a replica to the least-loaded of the brokers that give the best rack diversity. Returns false if no broker
+     * is available.
+     */
     private boolean leave(int shard, int from) {
         int best = -1;
         for (int to : layout.takers()) {
@@ -96,7 +99,7 @@ public final class Balancer {
         return best >= 0;
     }
 
-    // ---- making even
+    // ---- balancing
 
     private void weigh() {
         layout.takers().forEach(broker -> weights.put(broker, 0.0));
@@ -114,11 +117,13 @@ public final class Balancer {
 
     private void even() {
         while (moveOne(false) || moveOne(true)) {
-            // one replica at a time, the best first
+            // Each iteration moves the best remaining replica.
         }
     }
 
-    /** Moves the replica that helps most; false when there is none, or all is even enough. */
+    /**
+     * Moves the replica that helps most. Returns false if no move helps, or if all brokers are within the tolerance.
+     */
     private boolean moveOne(boolean overshoot) {
         List<Integer> byWeight = new ArrayList<>(layout.takers());
         byWeight.sort(
@@ -144,7 +149,7 @@ public final class Balancer {
         return false;
     }
 
-    /** Shard and broker to take it; null if none fits. */
+    /** Returns the best shard and its destination broker, or null if none fits. */
     private int[] best(int from, List<Integer> byWeight, boolean overshoot) {
         double surplus = weights.get(from) - average;
         int[] best = null;
@@ -161,7 +166,7 @@ public final class Balancer {
                 double deficit = average - weights.get(to);
                 double value;
                 if (overshoot) {
-                    // how much smaller the larger of the two becomes
+                    // the reduction of the higher of the two loads
                     value = weights.get(from) - Math.max(weights.get(from) - weight, weights.get(to) + weight);
                     value = value > average * 1e-6 ? value : 0;
                 } else {
@@ -178,7 +183,7 @@ public final class Balancer {
         return best;
     }
 
-    // ---- the bound
+    // ---- lower bound
 
     private Map<Integer, List<Integer>> held() {
         Map<Integer, List<Integer>> held = new HashMap<>();
@@ -191,8 +196,8 @@ public final class Balancer {
     }
 
     /**
-     * What must be copied at least so that no broker has more than the heaviest has now: each gives away its surplus in the
-     * replicas with the fewest bytes for their weight, and parts of a replica, as if that could be.
+     * Returns the minimum bytes to copy so that no broker exceeds the highest planned load. Each broker sheds its
+     * surplus through the replicas with the fewest bytes per unit of weight, as if replicas were divisible.
      */
     private long lowerBound(Map<Integer, Double> first, Map<Integer, List<Integer>> held) {
         double most =

@@ -1,10 +1,10 @@
 package io.braid.controller.balance;
 
 /**
- * What a broker has by a layout.
+ * The load of a broker in a layout.
  *
- * @param replicas of shards
- * @param preferred shards of which it is the preferred leader
+ * @param replicas the number of shard replicas
+ * @param preferred the number of shards for which it is the preferred leader
  */
 public record BrokerLoad(long bytes, double bytesPerSecond, int replicas, int preferred) {
     static final BrokerLoad NONE = new BrokerLoad(0, 0, 0, 0);

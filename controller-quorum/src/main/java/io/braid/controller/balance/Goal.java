@@ -1,22 +1,22 @@
 package io.braid.controller.balance;
 
-/** What is to be even. */
+/** The quantity to balance. */
 public enum Goal {
-    /** Bytes stored by each broker. */
+    /** The bytes that each broker stores. */
     BYTES {
         @Override
         double weight(ShardLoad load) {
-            return load.bytes() + 1.0; // so that shards without data are spread too
+            return load.bytes() + 1.0; // so that empty shards are spread too
         }
     },
-    /** Bytes a second written to each broker. */
+    /** The bytes per second written to each broker. */
     RATE {
         @Override
         double weight(ShardLoad load) {
             return load.bytesPerSecond() + 1e-3;
         }
     },
-    /** Shards that each broker is the preferred leader of; nothing is copied for it. */
+    /** The number of shards for which each broker is the preferred leader. Copies no data. */
     LEADERS {
         @Override
         double weight(ShardLoad load) {
@@ -24,6 +24,6 @@ public enum Goal {
         }
     };
 
-    /** What a replica counts for. */
+    /** Returns the weight of one replica. */
     abstract double weight(ShardLoad load);
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which brokers each shard is to be on, while a plan is made. What moves already counts where it moves to, and is left alone.
- * Owned by one thread.
+ * The planned replicas of each shard while a plan is computed. A shard that is already moving counts at its target and
+ * is not changed. Owned by one thread.
  */
 final class Layout {
     private final Map<Integer, ShardLoad> loads;
@@ -41,7 +41,7 @@ final class Layout {
                 .toList();
     }
 
-    /** Brokers that may be given replicas, by id. */
+    /** Returns the sorted ids of the brokers that may receive replicas. */
     List<Integer> takers() {
         return takers;
     }
@@ -62,12 +62,12 @@ final class Layout {
         return replicas.get(shard).contains(broker);
     }
 
-    /** Whether a plan may touch a shard. */
+    /** Returns whether a plan may change the shard. */
     boolean movable(int shard) {
         return !fixed.contains(shard);
     }
 
-    /** Whether a shard's replica may go from one broker to another, and its replicas are on no fewer racks then. */
+    /** Returns whether a replica may move between two brokers without reducing the shard's rack count. */
     boolean mayMove(int shard, int from, int to) {
         if (!movable(shard) || !on(shard, from) || on(shard, to)) {
             return false;
@@ -75,7 +75,7 @@ final class Layout {
         return racks(shard, from, to) >= racks(shard, from, from);
     }
 
-    /** Racks of a shard's replicas with one broker in the place of another. */
+    /** Returns the shard's rack count if one broker replaced another. */
     int racks(int shard, int from, int to) {
         Set<String> distinct = new HashSet<>();
         for (int broker : replicas.get(shard)) {
@@ -89,7 +89,7 @@ final class Layout {
         replicas.get(shard).replaceAll(broker -> broker == from ? to : broker);
     }
 
-    /** Makes one of its replicas a shard's preferred leader, which changes places with it. */
+    /** Makes a replica the preferred leader by swapping it with the current one. */
     void prefer(int shard, int broker) {
         List<Integer> of = replicas.get(shard);
         int at = of.indexOf(broker);
@@ -109,7 +109,7 @@ final class Layout {
         return sums;
     }
 
-    /** What has to be done to get here. */
+    /** Returns the moves that lead to this layout. */
     List<ShardMove> moves() {
         List<ShardMove> moves = new ArrayList<>();
         replicas.forEach((shard, on) -> {
@@ -120,7 +120,7 @@ final class Layout {
         return moves;
     }
 
-    /** Bytes that brokers have to copy to get here. */
+    /** Returns the bytes that brokers must copy to reach this layout. */
     long bytesToMove() {
         long bytes = 0;
         for (ShardMove move : moves()) {

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Gives each broker as many shards to lead as the others, as far as the replicas allow: from a broker with too many, a chain
- * of shards, each with a replica at the leader of the next one, leads to a broker with fewer (an augmenting path). Owned by
- * one thread.
+ * Balances the number of preferred leaders per broker, as far as the replicas allow. It searches for augmenting paths:
+ * chains of shards from an overloaded broker to an underloaded one, in which each shard has a replica on the leader of
+ * the next. Owned by one thread.
  */
 final class LeaderSpread {
     private final Layout layout;
-    /** Shards that each broker is the preferred leader of. */
+    /** The shards for which each broker is the preferred leader. */
     private final Map<Integer, List<Integer>> preferred = new TreeMap<>();
 
     LeaderSpread(Layout layout) {
@@ -30,10 +30,10 @@ final class LeaderSpread {
         }
     }
 
-    /** Every path takes one shard from a broker to one that has at least two fewer, so it ends. */
+    /** Terminates because every path moves one leadership to a broker that has at least two fewer. */
     void even() {
         while (giveOneAway()) {
-            // the broker with the most first
+            // Each iteration starts with the broker that leads the most shards.
         }
     }
 
@@ -52,7 +52,7 @@ final class LeaderSpread {
         return preferred.get(broker).size();
     }
 
-    /** A step of a path: the shard that its leader gives away. */
+    /** One step of a path: a shard and the leader that gives it up. */
     private record Step(int shard, int from) {}
 
     private boolean giveOneAway(int from) {

@@ -1,12 +1,12 @@
 package io.braid.controller.balance;
 
 /**
- * What one replica of a shard weighs.
+ * The load of one replica of a shard.
  *
- * @param bytes of its log
- * @param bytesPerSecond that are written to it
+ * @param bytes the size of its log
+ * @param bytesPerSecond its write rate
  */
 public record ShardLoad(long bytes, double bytesPerSecond) {
-    /** Of a shard of which nothing is known: it has no log. */
+    /** The load of a shard without statistics, which has no log. */
     public static final ShardLoad NONE = new ShardLoad(0, 0);
 }

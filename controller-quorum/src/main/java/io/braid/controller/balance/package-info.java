@@ -1,5 +1,6 @@
 /**
- * Plans which shards to move where: to even out brokers, or to empty one. Pure: an image and loads in, moves out. Read
- * {@link io.braid.controller.balance.Balancer} first; {@link io.braid.controller.balance.Layout} is what it works on, owned by one thread.
+ * Plans shard moves that balance the brokers or drain one. Pure: computes moves from an image and shard loads. Start
+ * with {@link io.braid.controller.balance.Balancer}, which works on a {@link io.braid.controller.balance.Layout} that
+ * one thread owns.
  */
 package io.braid.controller.balance;

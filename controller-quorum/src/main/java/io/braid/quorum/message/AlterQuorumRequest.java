@@ -6,17 +6,17 @@ import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 import java.util.Objects;
 
-/** Changes who the controllers are. For the leading controller; safe to send again. */
+/** Changes the set of controllers. Sent to the active controller; safe to retry. */
 public final class AlterQuorumRequest extends VendorMessage {
-    /** What is asked for. */
+    /** The requested change. */
     public enum Change {
-        /** A new controller is expected: it may start with an empty directory, and votes once it did. */
+        /** Expects a new controller, which may start with an empty directory and then becomes a voter. */
         ADD(0),
-        /** A controller votes no more. */
+        /** Removes a controller from the voters. */
         REMOVE(1),
-        /** A controller lost its disk: it may start with an empty directory, under the next generation. */
+        /** Allows a controller that lost its disk to start with an empty directory and a new generation. */
         REPLACE(2),
-        /** An expected controller is about to start for the first time. */
+        /** Announces that an expected controller is about to start for the first time. */
         CLAIM(3);
 
         private final int id;
@@ -31,7 +31,7 @@ public final class AlterQuorumRequest extends VendorMessage {
                     return each;
                 }
             }
-            throw new MalformedException("no change of a quorum: " + id);
+            throw new MalformedException("unknown quorum change type " + id);
         }
     }
 
@@ -65,12 +65,12 @@ public final class AlterQuorumRequest extends VendorMessage {
         return new AlterQuorumRequest(Change.REMOVE, nodeId, 0, "", 0, 0);
     }
 
-    /** The replacement is where the controller was. */
+    /** Replaces a controller at the same address. */
     public static AlterQuorumRequest replace(int nodeId) {
         return new AlterQuorumRequest(Change.REPLACE, nodeId, 0, "", 0, 0);
     }
 
-    /** The replacement is somewhere else. */
+    /** Replaces a controller at a new address. */
     public static AlterQuorumRequest replace(int nodeId, String host, int controllerPort, int raftPort) {
         return new AlterQuorumRequest(Change.REPLACE, nodeId, 0, host, controllerPort, raftPort);
     }
@@ -87,12 +87,12 @@ public final class AlterQuorumRequest extends VendorMessage {
         return nodeId;
     }
 
-    /** Of a claim. */
+    /** Returns the claimed generation, for CLAIM. */
     public int generation() {
         return generation;
     }
 
-    /** "" where the address stays, or does not matter. */
+    /** Returns the host, or "" if the address is unchanged or irrelevant. */
     public String host() {
         return host;
     }

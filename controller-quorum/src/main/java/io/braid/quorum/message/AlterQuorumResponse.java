@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Whether the controllers there are to be were changed. The Raft group follows within seconds. */
+/** Reports whether the desired set of controllers was changed. The Raft group follows within seconds. */
 public final class AlterQuorumResponse extends VendorResponse {
     private int generation = -1;
 
@@ -17,7 +17,7 @@ public final class AlterQuorumResponse extends VendorResponse {
         this.generation = generation;
     }
 
-    /** Of the controller that was added or replaced, else -1. */
+    /** Returns the generation of the added or replaced controller, or -1. */
     public int generation() {
         return generation;
     }

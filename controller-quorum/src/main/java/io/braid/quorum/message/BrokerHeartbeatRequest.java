@@ -4,15 +4,15 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** A broker lives, and says what it wants to be. Sent to every controller. */
+/** Reports that a broker is alive, and its desired state. Sent to every controller. */
 public final class BrokerHeartbeatRequest extends VendorMessage {
-    /** What a broker wants to be. */
+    /** The desired state of a broker. */
     public enum Wish {
-        /** Registered only: it recovers its logs. */
+        /** Registered only, while it recovers its logs. */
         STAY_FENCED,
-        /** A broker that leads. */
+        /** Unfenced and eligible for leadership. */
         SERVE,
-        /** Gone: controlled shutdown. */
+        /** Fenced for a controlled shutdown. */
         LEAVE
     }
 
@@ -25,7 +25,11 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
         super(VendorApis.BROKER_HEARTBEAT);
     }
 
-    /** @param version the metadata version the broker has */
+    /**
+     * Creates a heartbeat.
+     *
+     * @param version the metadata version that the broker has
+     */
     public BrokerHeartbeatRequest(int brokerId, long brokerEpoch, long version, Wish wish) {
         this();
         this.brokerId = brokerId;

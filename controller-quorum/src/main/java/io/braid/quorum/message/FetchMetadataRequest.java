@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** Asks for what happened after a version; waits for it. Answered by any controller. */
+/** A long poll for the metadata changes after a version. Any controller can serve it. */
 public final class FetchMetadataRequest extends VendorMessage {
     private int brokerId;
     private long afterVersion;
@@ -17,7 +17,11 @@ public final class FetchMetadataRequest extends VendorMessage {
         super(VendorApis.FETCH_METADATA);
     }
 
-    /** @param afterVersion the version of the image the broker has */
+    /**
+     * Creates a request.
+     *
+     * @param afterVersion the version of the broker's image
+     */
     public FetchMetadataRequest(int brokerId, long afterVersion, int maxWaitMs, int maxBytes) {
         this();
         this.brokerId = brokerId;
@@ -26,7 +30,7 @@ public final class FetchMetadataRequest extends VendorMessage {
         this.maxBytes = maxBytes;
     }
 
-    /** The request for more of a snapshot, of which the chunks before {@code chunk} have come. */
+    /** Returns a request that continues a snapshot at the given chunk. */
     public FetchMetadataRequest continuing(long version, int chunk) {
         FetchMetadataRequest next = new FetchMetadataRequest(brokerId, afterVersion, maxWaitMs, maxBytes);
         next.snapshotVersion = version;
@@ -50,12 +54,12 @@ public final class FetchMetadataRequest extends VendorMessage {
         return maxBytes;
     }
 
-    /** Of the snapshot that is being fetched, or -1. */
+    /** Returns the version of the snapshot being fetched, or -1. */
     public long snapshotVersion() {
         return snapshotVersion;
     }
 
-    /** Index of the first chunk that is wanted. */
+    /** Returns the index of the first requested chunk. */
     public int snapshotChunk() {
         return snapshotChunk;
     }

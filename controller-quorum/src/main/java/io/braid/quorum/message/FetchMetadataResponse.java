@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What happened after a version: batches of records, each with the version it leads to; or a part of a snapshot when
- * that version is too old. In the same process it holds the image itself instead, which shares everything with the
- * controller's; an image is never written to a socket.
+ * The metadata changes after a version: batches of records, each with its resulting version, or part of a snapshot if
+ * the requested version is too old. Within one process, the response holds the controller's image object instead. An
+ * image is never written to a socket.
  */
 public final class FetchMetadataResponse extends VendorResponse {
     private long snapshotVersion = -1;
@@ -35,9 +35,9 @@ public final class FetchMetadataResponse extends VendorResponse {
     }
 
     /**
-     * Records that lead on.
+     * Creates a response with records.
      *
-     * @param batches encoded by {@link RecordBatch}; none when nothing happened in time
+     * @param batches encoded by {@link RecordBatch}; empty if the poll timed out
      */
     public static FetchMetadataResponse of(List<byte[]> batches, Leader leader) {
         FetchMetadataResponse response = new FetchMetadataResponse(Errors.NONE, "", leader, Optional.empty());
@@ -50,9 +50,9 @@ public final class FetchMetadataResponse extends VendorResponse {
     }
 
     /**
-     * A part of a snapshot.
+     * Creates a response with part of a snapshot.
      *
-     * @param firstChunk index of the first of these chunks; 0 when the broker has to begin from the start
+     * @param firstChunk the index of the first of these chunks; 0 if the broker must start over
      */
     public static FetchMetadataResponse snapshot(
             long version, int firstChunk, List<byte[]> chunks, boolean last, Leader leader) {
@@ -64,7 +64,7 @@ public final class FetchMetadataResponse extends VendorResponse {
         return response;
     }
 
-    /** Of the snapshot these chunks belong to, or -1 if they are none. */
+    /** Returns the version of the snapshot, or -1 if the response has no chunks. */
     public long snapshotVersion() {
         return snapshotVersion;
     }
@@ -85,7 +85,7 @@ public final class FetchMetadataResponse extends VendorResponse {
         return batches;
     }
 
-    /** In the same process only. */
+    /** Returns the image, which is present only within one process. */
     public Optional<ClusterImage> image() {
         return image;
     }

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** What does a controller know of the quorum? Answered by every controller, also by one that has not begun to vote. */
+/** Requests a controller's view of the quorum. Every controller responds, even before it is a voter. */
 public final class QuorumStatusRequest extends VendorMessage {
     public QuorumStatusRequest() {
         super(VendorApis.QUORUM_STATUS);

@@ -11,7 +11,7 @@ import io.braid.quorum.QuorumInfo.VoterInfo;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a controller knows of the quorum; how far the others are is known to the leader only. */
+/** A controller's view of the quorum. Only the leader knows the progress of the others. */
 public final class QuorumStatusResponse extends VendorResponse {
     private Member member = new Member(-1, true, "", 0);
     private QuorumInfo info = QuorumInfo.UNKNOWN;
@@ -29,11 +29,11 @@ public final class QuorumStatusResponse extends VendorResponse {
     }
 
     /**
-     * The controller that answers.
+     * The responding controller.
      *
-     * @param blank whether it never had a part in anything that was agreed on
-     * @param clusterId "" if it knows of no cluster
-     * @param version of its metadata
+     * @param blank whether it has never accepted a log entry
+     * @param clusterId the cluster id, or "" if it knows of no cluster
+     * @param version the version of its metadata
      */
     public record Member(int nodeId, boolean blank, String clusterId, long version) {}
 
@@ -45,7 +45,7 @@ public final class QuorumStatusResponse extends VendorResponse {
         return info;
     }
 
-    /** Those there are to be, as the metadata says. */
+    /** Returns the desired controllers according to the metadata. */
     public List<ControllerImage> controllers() {
         return controllers;
     }

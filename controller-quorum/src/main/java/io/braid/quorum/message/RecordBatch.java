@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * The records of one command.
  *
- * @param before the metadata version they follow
- * @param version the one they lead to
+ * @param before the metadata version that they apply to
+ * @param version the resulting version
  */
 public record RecordBatch(long before, long version, List<MetadataRecord> records) {
     public RecordBatch {

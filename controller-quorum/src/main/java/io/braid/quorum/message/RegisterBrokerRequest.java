@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import java.util.Objects;
 
-/** A broker registers with the leading controller. The connection it comes on stands for the broker from then on. */
+/** Registers a broker with the active controller, which from then on associates the connection with the broker. */
 public final class RegisterBrokerRequest extends VendorMessage {
     private byte[] proposal = {};
     private String clusterId = "";
@@ -15,10 +15,10 @@ public final class RegisterBrokerRequest extends VendorMessage {
     }
 
     /**
-     * A registration.
+     * Creates a registration.
      *
-     * @param proposal an encoded RegisterBroker command under its request id
-     * @param clusterId the cluster that the broker's data belongs to; "" if it has none yet
+     * @param proposal an encoded RegisterBroker command with its request id
+     * @param clusterId the cluster that the broker's data belongs to, or "" if none yet
      */
     public RegisterBrokerRequest(byte[] proposal, String clusterId) {
         this();
@@ -30,7 +30,7 @@ public final class RegisterBrokerRequest extends VendorMessage {
         return proposal;
     }
 
-    /** "" if the broker belongs to none yet. */
+    /** Returns the cluster id, or "" if the broker does not belong to a cluster yet. */
     public String clusterId() {
         return clusterId;
     }

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** A command for the leading controller; safe to send again. */
+/** Submits a command to the active controller. Safe to retry. */
 public final class SubmitCommandRequest extends VendorMessage {
     private byte[] proposal = {};
 
@@ -12,7 +12,11 @@ public final class SubmitCommandRequest extends VendorMessage {
         super(VendorApis.SUBMIT_COMMAND);
     }
 
-    /** @param proposal an encoded command under its request id */
+    /**
+     * Creates a request.
+     *
+     * @param proposal an encoded command with its request id
+     */
     public SubmitCommandRequest(byte[] proposal) {
         this();
         this.proposal = proposal;

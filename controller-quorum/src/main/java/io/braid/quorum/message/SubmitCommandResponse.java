@@ -6,7 +6,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What became of the command; {@link #error} is only of the way it took: NOT_CONTROLLER and the like. */
+/** The result of a command. {@link #error} reports only delivery errors, such as NOT_CONTROLLER. */
 public final class SubmitCommandResponse extends VendorResponse {
     private CommandResult result = CommandResult.failed(Errors.NONE, "");
 

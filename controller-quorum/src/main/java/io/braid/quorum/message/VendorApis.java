@@ -11,7 +11,7 @@ public final class VendorApis {
     public static final short QUORUM_STATUS = 10_004;
     public static final short ALTER_QUORUM = 10_005;
 
-    /** What a controller's listener speaks. */
+    /** The APIs of a controller's listener. */
     public static final ApiCatalog CATALOG = addTo(ApiCatalog.builder()).build();
 
     private VendorApis() {}

@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What every answer of a controller begins with: how it went, and who leads. */
+/** The fields that start every controller response: the error and the current leader. */
 public abstract class VendorResponse extends VendorMessage {
     private Errors error = Errors.NONE;
     private String message = "";
@@ -23,10 +23,11 @@ public abstract class VendorResponse extends VendorMessage {
     }
 
     /**
-     * The controller that leads, as far as the answering one knows.
+     * The active controller, as far as the responding one knows.
      *
-     * @param nodeId or -1
-     * @param host "" when unknown; with {@code port}, its controller listener
+     * @param nodeId its node id, or -1
+     * @param host the host of its controller listener, or "" if unknown
+     * @param port the port of that listener
      */
     public record Leader(int nodeId, String host, int port) {
         public static final Leader UNKNOWN = new Leader(-1, "", 0);
@@ -36,7 +37,7 @@ public abstract class VendorResponse extends VendorMessage {
         return error;
     }
 
-    /** "" when there is nothing to say. */
+    /** Returns the error message, or "". */
     public String message() {
         return message;
     }

@@ -58,7 +58,7 @@ class BalancerTest {
     }
 
     @Test
-    void aNewBrokerGetsItsShareAndNoByteMoreIsCopied() {
+    void newBrokerGetsItsShareWithMinimalCopying() {
         brokers(4);
         for (int i = 0; i < 60; i++) {
             shard(1_000_000, 1, 1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3);
@@ -73,7 +73,7 @@ class BalancerTest {
     }
 
     @Test
-    void whatIsEvenStays() {
+    void balancedClusterNeedsNoMoves() {
         brokers(3);
         for (int i = 0; i < 6; i++) {
             shard(1_000_000, 1, 1 + i % 3, 1 + (i + 1) % 3);
@@ -84,7 +84,7 @@ class BalancerTest {
     }
 
     @Test
-    void byRateTheHotShardsGoAndOfThoseTheSmallOnes() {
+    void balancingByRateMovesSmallHotShards() {
         brokers(2);
         shard(900, 50, 1);
         shard(10, 50, 1);
@@ -97,7 +97,7 @@ class BalancerTest {
     }
 
     @Test
-    void leadersAreEvenedOutThroughOthersAndNothingIsCopied() {
+    void leadersAreBalancedThroughChainsWithoutCopying() {
         brokers(3);
         for (int i = 0; i < 4; i++) {
             shard(100, 1, 1, 2);
@@ -110,7 +110,7 @@ class BalancerTest {
     }
 
     @Test
-    void aCordonedBrokerGetsNothing() {
+    void cordonedBrokerGetsNoReplicas() {
         brokers(3);
         records.add(new BrokerCordoned(3, true));
         for (int i = 0; i < 8; i++) {
@@ -122,7 +122,7 @@ class BalancerTest {
     }
 
     @Test
-    void racksAreKeptApart() {
+    void rackDiversityIsPreserved() {
         broker(1, "a");
         broker(2, "b");
         broker(3, "b");
@@ -136,7 +136,7 @@ class BalancerTest {
     }
 
     @Test
-    void drainingCopiesWhatTheBrokerHas() {
+    void drainCopiesOnlyTheBrokersReplicas() {
         brokers(4);
         for (int i = 0; i < 12; i++) {
             shard(100 + i, 1, 1 + i % 3, 1 + (i + 1) % 3);
@@ -150,17 +150,17 @@ class BalancerTest {
     }
 
     @Test
-    void aShardThatHasNowhereToGoIsNamed() {
+    void shardWithoutDestinationIsReported() {
         brokers(2);
         shard(100, 1, 1, 2);
         BalancePlan plan = Balancer.drain(image(), loads, 1);
         assertThat(plan.moves()).isEmpty();
-        assertThat(plan.stuck()).singleElement().asString().contains("shard 0 has no other broker");
+        assertThat(plan.stuck()).singleElement().asString().contains("no other broker is available for shard 0");
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void anyPlanIsLegalAndNoWorseThanWhatWas(long seed) {
+    void everyPlanIsValidAndNoWorseThanBefore(long seed) {
         Random random = new Random(seed);
         int count = 2 + random.nextInt(6);
         brokers(count);
