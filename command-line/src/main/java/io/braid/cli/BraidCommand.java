@@ -41,7 +41,7 @@ import picocli.CommandLine.Command;
         description = "A Kafka-compatible event streaming broker with very lightweight partitions.",
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:invalid usage or configuration"})
+        exitCodeList = {"0:success", "1:failure", "2:invalid usage or configuration"})
 final class BraidCommand {
     /** Conventional aliases of the {@code version} command. */
     private static final List<String> VERSION_OPTIONS = List.of("-V", "--version");

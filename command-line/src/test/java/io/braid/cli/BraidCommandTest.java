@@ -57,18 +57,21 @@ class BraidCommandTest {
                 "topics create                          | Missing required parameter: 'TOPIC'; see braid topics create --help",
                 "topics create t --partitions x         | Invalid value for option '--partitions': 'x' is not an int; see braid topics create --help",
                 "topics create t --config x             | Value for option option '--config' (KEY=VALUE) should be in KEY=VALUE format but was x; see braid topics create --help",
-                "topics alter t                         | nothing to alter: specify --partitions," + " --replication-factor, --unclean-election, --config or --delete-config",
+                "topics alter t                         | nothing to alter: specify --partitions,"
+                        + " --replication-factor, --unclean-election, --config or --delete-config",
                 "topics list --bootstrap nowhere        | --bootstrap must be HOST:PORT, not nowhere",
                 "topics list --bootstrap h:99999        | --bootstrap=h:99999: port 99999 is not from 0 to 65535",
                 "produce                                | Missing required parameter: 'TOPIC'; see braid produce"
                         + " --help",
                 "produce t --partition x                | Invalid value for option '--partition': 'x' is not an int;"
                         + " see braid produce --help",
-                "consume t --offset x                   | Invalid value for option '--offset': must be an" + " offset, -N for N records before the end, earliest or latest; see braid consume --help",
+                "consume t --offset x                   | Invalid value for option '--offset': must be an"
+                        + " offset, -N for N records before the end, earliest or latest; see braid consume --help",
                 "consume t --from-beginning --offset 1  | --from-beginning, --offset=OFFSET are mutually exclusive"
                         + " (specify only one); see braid consume --help",
                 "consume t --max 0                      | --max must be at least 1",
-                "consume t --json --key-separator :     | --json cannot be combined with --key-separator or" + " --no-final-newline",
+                "consume t --json --key-separator :     | --json cannot be combined with --key-separator or"
+                        + " --no-final-newline",
                 "quorum                                 | Missing required subcommand; see braid quorum --help",
                 "quorum status --controller nowhere     | --controller must be HOST:PORT, not nowhere",
                 "quorum add 4                           | must be ID@HOST:PORT or ID@HOST:PORT:RAFT-PORT, not 4",

@@ -146,7 +146,8 @@ class ManyPartitionsCommandsTest {
                     CommandLineRun.of("topics", "delete", "--prefix", "tenant.", "--bootstrap", node.bootstrap());
             assertThat(unsaid.code()).isEqualTo(2);
             assertThat(unsaid.err())
-                    .isEqualTo("braid: 2,100 topics start with tenant.: pass --yes to delete them and all their records\n");
+                    .isEqualTo(
+                            "braid: 2,100 topics start with tenant.: pass --yes to delete them and all their records\n");
 
             assertThat(done(node, "topics", "delete", "--prefix", "tenant.", "--yes"))
                     .isEqualTo("deleted 2,100 topics\n");

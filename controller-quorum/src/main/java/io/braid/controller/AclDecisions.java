@@ -34,7 +34,8 @@ final class AclDecisions {
                     && after.hosts().size() > before.hosts().size()) {
                 items.add(failed(
                         Errors.INVALID_REQUEST,
-                        "the ACLs of " + place.principal() + " on one resource can name at most " + Limits.MAX_ACL_HOSTS + " hosts; specify a network instead"));
+                        "the ACLs of " + place.principal() + " on one resource can name at most " + Limits.MAX_ACL_HOSTS
+                                + " hosts; specify a network instead"));
             } else if (after.equals(before)) {
                 items.add(failed(command.present() ? Errors.DUPLICATE_RESOURCE : Errors.RESOURCE_NOT_FOUND, ""));
             } else {

@@ -18,12 +18,15 @@ public final class Admission {
         if (created && command.sinceMetadataVersion() > image.metadataVersion()) {
             return Optional.of(CommandResult.failed(
                     Errors.UNSUPPORTED_VERSION,
-                    command.getClass().getSimpleName() + " requires " + MetadataVersion.FEATURE + " " + command.sinceMetadataVersion() + ", but the cluster is at " + image.metadataVersion() + "; once every node runs this release, run braid features upgrade"));
+                    command.getClass().getSimpleName() + " requires " + MetadataVersion.FEATURE + " "
+                            + command.sinceMetadataVersion() + ", but the cluster is at " + image.metadataVersion()
+                            + "; once every node runs this release, run braid features upgrade"));
         }
         if (command instanceof Command.RaiseMetadataVersion raise && raise.metadataVersion() > MetadataVersion.LATEST) {
             return Optional.of(CommandResult.failed(
                     Errors.FEATURE_UPDATE_FAILED,
-                    MetadataVersion.FEATURE + " " + raise.metadataVersion() + ": this release supports " + MetadataVersion.MIN + " to " + MetadataVersion.LATEST));
+                    MetadataVersion.FEATURE + " " + raise.metadataVersion() + ": this release supports "
+                            + MetadataVersion.MIN + " to " + MetadataVersion.LATEST));
         }
         return Optional.empty();
     }

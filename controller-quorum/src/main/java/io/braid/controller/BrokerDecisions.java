@@ -136,7 +136,8 @@ final class BrokerDecisions {
                 ? Optional.empty()
                 : Optional.of(refused(
                         Errors.STALE_BROKER_EPOCH,
-                        "broker epoch " + epoch + " is stale: the epoch of broker " + brokerId + " is " + broker.get().epoch()));
+                        "broker epoch " + epoch + " is stale: the epoch of broker " + brokerId + " is "
+                                + broker.get().epoch()));
     }
 
     /** Returns a message naming a registered broker that does not support the metadata version, or "" if all do. */

@@ -35,7 +35,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import java.util.Optional;
 
-/** The binary format of commands: what a Raft entry holds, as in docs/internals/on-disk-format.md. */
+/** The binary format of commands in Raft entries, as described in docs/internals/on-disk-format.md. */
 public final class CommandCodec {
     private static final int PROPOSAL_VERSION = 0;
 

@@ -92,7 +92,8 @@ final class ConfigDecisions {
 
     /** Returns the error message for a compacted topic that a view would cover. */
     static String notShown(TopicImage view) {
-        return "the view " + view.name() + " covers topics that start with " + view.viewOf() + ", and cannot include compacted topics";
+        return "the view " + view.name() + " covers topics that start with " + view.viewOf()
+                + ", and cannot include compacted topics";
     }
 
     /** Applies the operations and returns the first problem, if any. */

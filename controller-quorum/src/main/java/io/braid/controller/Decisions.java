@@ -21,7 +21,8 @@ final class Decisions {
             return createCluster(create, image);
         }
         if (image.clusterId().isEmpty()) {
-            return Decision.refused(CommandResult.failed(Errors.INVALID_REQUEST, "the cluster has not been created yet"));
+            return Decision.refused(
+                    CommandResult.failed(Errors.INVALID_REQUEST, "the cluster has not been created yet"));
         }
         if (command instanceof Command.RaiseMetadataVersion raise) {
             return raise(raise, image);
@@ -88,7 +89,8 @@ final class Decisions {
             return Decision.refused(CommandResult.done(0));
         }
         if (create.clusterId().isEmpty() || create.metadataVersion() < MetadataVersion.MIN) {
-            return Decision.refused(CommandResult.failed(Errors.INVALID_REQUEST, "the cluster id or metadata version is missing"));
+            return Decision.refused(
+                    CommandResult.failed(Errors.INVALID_REQUEST, "the cluster id or metadata version is missing"));
         }
         return new Decision(
                 List.of(new MetadataRecord.ClusterCreated(create.clusterId(), create.metadataVersion())),

@@ -31,12 +31,14 @@ final class PoolDecisions {
         if (factor < pool.replicationFactor()) {
             return refused(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "pool " + pool.id() + " has replication factor " + pool.replicationFactor() + ", which cannot be decreased");
+                    "pool " + pool.id() + " has replication factor " + pool.replicationFactor()
+                            + ", which cannot be decreased");
         }
         if (factor > pool.replicationFactor() && factor > running.size()) {
             return refused(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "replication factor " + factor + " requires that many brokers, but only " + running.size() + " are running and not cordoned");
+                    "replication factor " + factor + " requires that many brokers, but only " + running.size()
+                            + " are running and not cordoned");
         }
         boolean unclean = command.uncleanElection().orElse(pool.uncleanElection());
         List<MetadataRecord> records = new ArrayList<>();

@@ -43,7 +43,8 @@ final class RequestTable {
     Optional<CommandResult> answer(RequestId id) {
         if (id.sequence() - id.answeredBelow() >= Limits.MAX_UNANSWERED) {
             return Optional.of(CommandResult.failed(
-                    Errors.INVALID_REQUEST, "a client can have at most " + Limits.MAX_UNANSWERED + " commands in flight"));
+                    Errors.INVALID_REQUEST,
+                    "a client can have at most " + Limits.MAX_UNANSWERED + " commands in flight"));
         }
         Client client = clients.get(id.client());
         if (client == null) {

@@ -171,7 +171,8 @@ final class ShardDecisions {
                     || broker.get().epoch() != member.brokerEpoch()) {
                 return Optional.of(refused(
                         Errors.INELIGIBLE_REPLICA,
-                        "broker " + member.brokerId() + " with epoch " + member.brokerEpoch() + " is not eligible for the ISR of shard " + shard.id()));
+                        "broker " + member.brokerId() + " with epoch " + member.brokerEpoch()
+                                + " is not eligible for the ISR of shard " + shard.id()));
             }
         }
         return seen.contains(shard.leader()) || leaves(command, shard)

@@ -188,7 +188,8 @@ public final class SnapshotCodec {
             long expected = in.readVarlong();
             in.skipTaggedFields();
             if (expected != records) {
-                throw new MalformedException("the snapshot has " + records + " records, but " + expected + " were expected");
+                throw new MalformedException(
+                        "the snapshot has " + records + " records, but " + expected + " were expected");
             }
             ended = true;
         }

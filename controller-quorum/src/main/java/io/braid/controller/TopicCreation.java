@@ -294,7 +294,8 @@ final class TopicCreation {
             return Optional.of(failed(
                     topic,
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "a replicated pool requires " + command.policy().minBrokers() + " brokers (min.brokers.for.pool), but only " + running.size() + " are running"));
+                    "a replicated pool requires " + command.policy().minBrokers()
+                            + " brokers (min.brokers.for.pool), but only " + running.size() + " are running"));
         }
         return Optional.empty();
     }

@@ -55,14 +55,14 @@ final class TopicDecisions {
         for (Command.EmptyTopic each : command.topics()) {
             Optional<TopicImage> topic = image.topic(each.id()).filter(found -> gone.add(each.id()));
             if (topic.isEmpty()) {
-                items.add(Item.failed(
-                        "", each.id(), Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + each.id()));
+                items.add(Item.failed("", each.id(), Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + each.id()));
             } else if (topic.get().isView() || !isLedSo(topic.get(), each.shards(), image)) {
-                items.add(Item.failed(
-                        topic.get().name(),
-                        each.id(),
-                        Errors.NOT_LEADER_OR_FOLLOWER,
-                        "the topic is a view, or the leader of one of its shards has changed since it was found empty"));
+                items.add(
+                        Item.failed(
+                                topic.get().name(),
+                                each.id(),
+                                Errors.NOT_LEADER_OR_FOLLOWER,
+                                "the topic is a view, or the leader of one of its shards has changed since it was found empty"));
             } else {
                 records.add(new MetadataRecord.TopicDeleted(each.id()));
                 items.add(Item.done(topic.get().name(), each.id()));

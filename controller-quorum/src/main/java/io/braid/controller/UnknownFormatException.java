@@ -7,6 +7,7 @@ public final class UnknownFormatException extends MalformedException {
     private static final long serialVersionUID = 1L;
 
     public UnknownFormatException(String what, int type, int version) {
-        super("the metadata contains a " + what + " of type " + type + " version " + version + ", which this release does not support: it was written by a newer release");
+        super("the metadata contains a " + what + " of type " + type + " version " + version
+                + ", which this release does not support: it was written by a newer release");
     }
 }

@@ -19,7 +19,8 @@ public record Placement(int fromPartition, int poolId, int first, int stride, in
                 || first >= modulus
                 || stride < 1
                 || gcd(stride, modulus) != 1) {
-            throw new IllegalArgumentException("invalid placement: from=" + fromPartition + " pool=" + poolId + " first=" + first + " stride=" + stride + " modulus=" + modulus);
+            throw new IllegalArgumentException("invalid placement: from=" + fromPartition + " pool=" + poolId
+                    + " first=" + first + " stride=" + stride + " modulus=" + modulus);
         }
     }
 

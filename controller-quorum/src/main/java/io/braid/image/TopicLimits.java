@@ -56,14 +56,18 @@ public final class TopicLimits {
             String most = limits.get(STORED_BYTES);
             return most == null || has < Double.parseDouble(most)
                     ? Optional.empty()
-                    : Optional.of("Topics with the prefix " + prefix() + " may store " + (long) Double.parseDouble(most) + " bytes in total (quota " + STORED_BYTES + " of topic-prefix " + prefix() + "): they have " + has + ".");
+                    : Optional.of("Topics with the prefix " + prefix() + " may store " + (long) Double.parseDouble(most)
+                            + " bytes in total (quota " + STORED_BYTES + " of topic-prefix " + prefix()
+                            + "): they have " + has + ".");
         }
 
         private Optional<String> refusal(String limit, long has, int more) {
             String most = limits.get(limit);
             return most == null || more == 0 || has + more <= Double.parseDouble(most)
                     ? Optional.empty()
-                    : Optional.of("Topics with the prefix " + prefix() + " may have " + (long) Double.parseDouble(most) + " " + limit + " in total (quota " + limit + " of topic-prefix " + prefix() + "): they have " + has + ", and the request adds " + more + ".");
+                    : Optional.of("Topics with the prefix " + prefix() + " may have " + (long) Double.parseDouble(most)
+                            + " " + limit + " in total (quota " + limit + " of topic-prefix " + prefix()
+                            + "): they have " + has + ", and the request adds " + more + ".");
         }
     }
 

@@ -71,7 +71,9 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
             return refused("the other controllers belong to different clusters");
         }
         if (newest.controllers().isEmpty()) {
-            return waiting("cluster " + cluster + " has not recorded its controllers; a controller that ran alone until now must list itself in" + " controller.quorum.voters");
+            return waiting("cluster " + cluster
+                    + " has not recorded its controllers; a controller that ran alone until now must list itself in"
+                    + " controller.quorum.voters");
         }
         Optional<ControllerImage> me =
                 newest.controllers().stream().filter(c -> c.nodeId() == nodeId).findFirst();
@@ -99,7 +101,9 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
     }
 
     private static BootstrapDecision notNamed(int nodeId, String cluster) {
-        return refused("cluster " + cluster + " exists and has no controller " + nodeId + "; to add it, run: braid quorum add " + nodeId + "@host:controller-port (or braid quorum replace, if it lost its disk)");
+        return refused(
+                "cluster " + cluster + " exists and has no controller " + nodeId + "; to add it, run: braid quorum add "
+                        + nodeId + "@host:controller-port (or braid quorum replace, if it lost its disk)");
     }
 
     private static BootstrapDecision waiting(String reason) {

@@ -145,7 +145,12 @@ public final class ControllerService implements AutoCloseable {
         if (request instanceof RegisterBrokerRequest register) {
             Optional<Proposal> proposal = decode(register.proposal());
             return proposal.isEmpty()
-                    ? done(new RegisterBrokerResponse(Errors.INVALID_REQUEST, "the request does not contain a registration", hints.leader(), -1, 0))
+                    ? done(new RegisterBrokerResponse(
+                            Errors.INVALID_REQUEST,
+                            "the request does not contain a registration",
+                            hints.leader(),
+                            -1,
+                            0))
                     : brokers.register(proposal.get(), register.clusterId(), connection);
         }
         if (request instanceof QuorumStatusRequest) {
@@ -161,7 +166,8 @@ public final class ControllerService implements AutoCloseable {
     private CompletableFuture<? extends ApiMessage> submit(SubmitCommandRequest request) {
         Optional<Proposal> proposal = decode(request.proposal());
         if (proposal.isEmpty()) {
-            return done(submitted(CommandResult.failed(Errors.INVALID_REQUEST, "the request does not contain a valid command")));
+            return done(submitted(
+                    CommandResult.failed(Errors.INVALID_REQUEST, "the request does not contain a valid command")));
         }
         Proposal complete =
                 new Proposal(proposal.get().id(), newTopics.in(proposal.get().command()));

@@ -97,7 +97,8 @@ final class HeartbeatLoop implements AutoCloseable {
             for (ControllerChannel controller : controllers.get()) {
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
                     if (response instanceof BrokerHeartbeatResponse answer) {
-                        if (answer.error() != Errors.NOT_CONTROLLER) { // a controller that is starting has no say in fencing
+                        if (answer.error()
+                                != Errors.NOT_CONTROLLER) { // a controller that is starting has no say in fencing
                             answeredNs.put(controller, System.nanoTime());
                         }
                         listener.onAnswer(controller, heartbeat, answer);

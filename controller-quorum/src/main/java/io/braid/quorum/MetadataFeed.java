@@ -80,7 +80,8 @@ public final class MetadataFeed {
      * {@value #MAX_ANSWER_BYTES} bytes. Returns empty if no retained batch starts at that version.
      */
     public Optional<List<byte[]>> after(long version, int maxBytes) {
-        Deque<Kept> newer = new ArrayDeque<>(); // Search from the newest batch, since most requests need only the last few.
+        Deque<Kept> newer =
+                new ArrayDeque<>(); // Search from the newest batch, since most requests need only the last few.
         for (Iterator<Kept> each = kept.descendingIterator(); each.hasNext(); ) {
             Kept next = each.next();
             if (next.batch.before() < version) {

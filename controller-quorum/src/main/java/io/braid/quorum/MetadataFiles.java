@@ -56,7 +56,8 @@ final class MetadataFiles {
     static void check(QuorumConfig config) throws IOException {
         Path current = current(config);
         if (!RaftSetup.formatted(config.directory())) {
-            FileUtils.deleteFully(current.getParent().toFile()); // Leftovers of an interrupted first start, or of a deleted log.
+            FileUtils.deleteFully(
+                    current.getParent().toFile()); // Leftovers of an interrupted first start, or of a deleted log.
             Files.deleteIfExists(config.directory().resolve(END_FILE));
             Files.deleteIfExists(config.directory().resolve(RaftStateNote.FILE));
             return;
@@ -141,7 +142,10 @@ final class MetadataFiles {
         if (end.isPresent()
                 && end.get().getIndex() > snapshotIndex
                 && !end.get().equals(log.getTermIndex(end.get().getIndex()))) {
-            throw new IOException("the metadata log " + logFiles(config) + " has lost entries: entry " + end.get().getIndex() + " of term " + end.get().getTerm() + " existed when the node stopped; restore the log, or remove " + config.directory().resolve(END_FILE) + " to continue without the lost changes");
+            throw new IOException("the metadata log " + logFiles(config) + " has lost entries: entry "
+                    + end.get().getIndex() + " of term " + end.get().getTerm()
+                    + " existed when the node stopped; restore the log, or remove "
+                    + config.directory().resolve(END_FILE) + " to continue without the lost changes");
         }
     }
 

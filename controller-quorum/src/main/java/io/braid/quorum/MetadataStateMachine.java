@@ -238,7 +238,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Reports a fatal error unless the member was closed intentionally. Callable from any thread. */
     void onClosed() {
         if (!closing) {
-            fatal.onFatal("the metadata quorum member closed unexpectedly", new IllegalStateException("division closed"));
+            fatal.onFatal(
+                    "the metadata quorum member closed unexpectedly", new IllegalStateException("division closed"));
         }
     }
 

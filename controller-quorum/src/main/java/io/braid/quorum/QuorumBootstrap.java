@@ -106,7 +106,9 @@ public final class QuorumBootstrap {
                 told = problem;
             }
             if (System.nanoTime() - deadlineNs >= 0) {
-                throw new IOException("the metadata directory is empty, and the other controllers have not confirmed whether a" + " cluster exists: " + problem);
+                throw new IOException(
+                        "the metadata directory is empty, and the other controllers have not confirmed whether a"
+                                + " cluster exists: " + problem);
             }
             Thread.sleep(ASK_AGAIN_MS);
         }

@@ -36,7 +36,8 @@ public record QuorumInfo(
      */
     public record ObserverInfo(int nodeId, long logEndIndex, long silentMs) {}
 
-    QuorumInfo with(List<ObserverInfo> brokers) {
+    /** Returns a copy with the given brokers as observers. */
+    public QuorumInfo with(List<ObserverInfo> brokers) {
         return new QuorumInfo(leaderId, leaderEpoch, commitIndex, voters, brokers);
     }
 }

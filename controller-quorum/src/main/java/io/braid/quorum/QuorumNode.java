@@ -149,7 +149,8 @@ public final class QuorumNode implements AutoCloseable {
         if (bytes.length > Limits.MAX_COMMAND_BYTES) {
             return CompletableFuture.completedFuture(CommandResult.failed(
                     Errors.INVALID_REQUEST,
-                    "the command has " + bytes.length + " bytes, which exceeds the limit of " + Limits.MAX_COMMAND_BYTES));
+                    "the command has " + bytes.length + " bytes, which exceeds the limit of "
+                            + Limits.MAX_COMMAND_BYTES));
         }
         long callId = callIds.incrementAndGet();
         Submission submission = new Submission(proposal);

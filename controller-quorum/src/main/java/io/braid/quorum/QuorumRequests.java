@@ -65,7 +65,8 @@ final class QuorumRequests {
         if (before.isEmpty()) {
             return done(failed(
                     Errors.INVALID_REQUEST,
-                    "this controller runs standalone; list it in controller.quorum.voters and restart it, so that" + " others can reach it"));
+                    "this controller runs standalone; list it in controller.quorum.voters and restart it, so that"
+                            + " others can reach it"));
         }
         Optional<ControllerImage> found = image.controller(request.nodeId());
         Optional<String> refused = refuse(request, found, before);
@@ -132,7 +133,8 @@ final class QuorumRequests {
                         ? Optional.of("node " + id + " is expected as generation "
                                 + found.get().generation() + ", not " + request.generation())
                         : Optional.empty();
-            case REMOVE -> controllers.size() == 1 ? Optional.of("the only controller cannot be removed") : Optional.empty();
+            case REMOVE ->
+                controllers.size() == 1 ? Optional.of("the only controller cannot be removed") : Optional.empty();
             default -> Optional.empty();
         };
     }

@@ -62,7 +62,8 @@ final class SessionCommands {
                         next,
                         CommandResult.failed(
                                 Errors.INVALID_REQUEST,
-                                "the command has " + next.bytes.length + " bytes, which exceeds the limit of " + Limits.MAX_COMMAND_BYTES));
+                                "the command has " + next.bytes.length + " bytes, which exceeds the limit of "
+                                        + Limits.MAX_COMMAND_BYTES));
             } else {
                 send(next);
             }

@@ -107,7 +107,8 @@ public final class SocketControllerChannel implements ControllerChannel {
      * response, because a controller that is merely slow would treat the close as this broker's death. Thread-safe.
      */
     private final class Lane {
-        private CompletableFuture<ProtocolClient> current = CompletableFuture.failedFuture(new IOException("not connected yet"));
+        private CompletableFuture<ProtocolClient> current =
+                CompletableFuture.failedFuture(new IOException("not connected yet"));
         private volatile Optional<ProtocolClient> silent = Optional.empty();
 
         synchronized CompletableFuture<ProtocolClient> client() {

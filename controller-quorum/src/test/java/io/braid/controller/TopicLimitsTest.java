@@ -50,8 +50,8 @@ class TopicLimitsTest {
                 .extracting(Item::error)
                 .containsExactly(Errors.NONE, Errors.NONE, Errors.POLICY_VIOLATION, Errors.NONE);
         assertThat(create(1, "shop.d").get(0).message())
-                .isEqualTo(
-                        "Topics with the prefix shop. may have 3 topics in total (quota topics of topic-prefix" + " shop.): they have 3, and the request adds 1.");
+                .isEqualTo("Topics with the prefix shop. may have 3 topics in total (quota topics of topic-prefix"
+                        + " shop.): they have 3, and the request adds 1.");
         assertThat(grow("shop.a", 4).error()).isEqualTo(Errors.NONE);
         assertThat(grow("shop.a", 5).message()).contains("may have 8 partitions in total");
         assertThat(grow("other", 500).error()).isEqualTo(Errors.NONE);

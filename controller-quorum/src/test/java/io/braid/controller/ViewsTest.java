@@ -189,7 +189,8 @@ class ViewsTest {
         assertThat(createView("all-logs", "logs."))
                 .extracting(Item::error, Item::message)
                 .containsExactly(
-                        Errors.POLICY_VIOLATION, "a view cannot include compacted topics, and logs.compacted is compacted");
+                        Errors.POLICY_VIOLATION,
+                        "a view cannot include compacted topics, and logs.compacted is compacted");
         create("devices.1", Map.of());
         createView("all", "devices.");
         String why = "the view all covers topics that start with devices., and cannot include compacted topics";

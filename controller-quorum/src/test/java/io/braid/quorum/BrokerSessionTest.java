@@ -94,9 +94,7 @@ class BrokerSessionTest {
         };
         server = ControllerServer.bind(1, () -> false, ServerConfig.of("CONTROLLER", "127.0.0.1", 0), group, counts);
         BrokerSession session = start(1, false);
-        while (answered.get() < 5) {
-            Thread.sleep(5);
-        }
+        TestQuorum.await("the broker does not retry", () -> answered.get() >= 5);
         assertThat(session.ready()).isNotDone();
         server.serve(service);
         session.ready().get(60, TimeUnit.SECONDS);

@@ -52,7 +52,8 @@ class BrokersAndControllersTest {
         long began = System.nanoTime();
         going.close();
         TestQuorum.await(
-                "the broker is not fenced", () -> staying.image().broker(2).orElseThrow().fenced());
+                "the broker is not fenced",
+                () -> staying.image().broker(2).orElseThrow().fenced());
         assertThat(System.nanoTime() - began)
                 .isLessThan(TestQuorum.QUICK.sessionTimeout().toNanos());
         assertThat(staying.image().shards())
@@ -68,7 +69,9 @@ class BrokersAndControllersTest {
         quorum.stop(quorum.leaderId());
         CommandResult created = second.submit(TestClusters.topic("after", 1)).get(60, TimeUnit.SECONDS);
         assertThat(created.items().get(0).error()).isEqualTo(Errors.NONE);
-        TestQuorum.await("the broker does not see the topic", () -> first.image().topic("after").isPresent());
+        TestQuorum.await(
+                "the broker does not see the topic",
+                () -> first.image().topic("after").isPresent());
         assertThat(first.image().brokers()).isEqualTo(before.brokers());
         assertThat(first.image().shards().subList(0, before.shards().size())).isEqualTo(before.shards());
     }
@@ -147,7 +150,8 @@ class BrokersAndControllersTest {
         replicated(first);
         second.leave().get(60, TimeUnit.SECONDS);
         second.close();
-        TestQuorum.await("leadership has not moved", () -> first.image().shards().stream().allMatch(s -> s.leader() == 1));
+        TestQuorum.await("leadership has not moved", () -> first.image().shards().stream()
+                .allMatch(s -> s.leader() == 1));
         BrokerSession back = serving(2);
         ShardImage shard = first.image().shards().stream()
                 .filter(s -> s.replicas().get(0) == 2)

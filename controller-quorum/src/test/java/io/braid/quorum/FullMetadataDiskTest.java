@@ -80,7 +80,8 @@ class FullMetadataDiskTest {
             TestQuorum.await("the controller is still the leader", () -> quorum.leaderId() != 1);
             quorum.createTopics(0, 3);
             QuorumNode full = quorum.get(1).node();
-            TestQuorum.await("the controller does not replicate", () -> full.image().topicCount() == 3);
+            TestQuorum.await(
+                    "the controller does not replicate", () -> full.image().topicCount() == 3);
             assertThat(quorum.failed()).isEmpty();
         }
     }

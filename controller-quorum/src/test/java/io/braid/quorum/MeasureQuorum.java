@@ -34,7 +34,8 @@ final class MeasureQuorum {
         say("start to session", began);
         session.unfence().get();
         say("start to serving; epoch after " + epoch, began);
-        System.out.println("process CPU time so far " + ProcessHandle.current().info().totalCpuDuration().orElseThrow());
+        System.out.println("process CPU time so far "
+                + ProcessHandle.current().info().totalCpuDuration().orElseThrow());
         if (topics == 0) {
             System.exit(0);
         }

@@ -60,7 +60,8 @@ final class MetadataLoad implements AutoCloseable {
                         (byte) 2, name, false, List.of(ConfigChange.Operation.set("retention.ms", "1000")))),
                 false));
         TestQuorum.await(
-                "the topic is not in the image", () -> broker.image().topic(name).isPresent());
+                "the topic is not in the image",
+                () -> broker.image().topic(name).isPresent());
         TopicImage topic = broker.image().topic(name).orElseThrow();
         refusals(new Command.DeleteTopics(List.of(new Command.TopicRef(name, topic.id()))));
     }

@@ -47,7 +47,8 @@ class QuorumNodeTest {
         int term;
         try (QuorumNode node = start(5_000)) {
             TestClusters.createWithOneBroker(node);
-            TestQuorum.await("the backup file does not exist", () -> Files.exists(directory.resolve(RaftStateNote.FILE)));
+            TestQuorum.await(
+                    "the backup file does not exist", () -> Files.exists(directory.resolve(RaftStateNote.FILE)));
             before = node.image();
             term = node.info().leaderEpoch();
         }

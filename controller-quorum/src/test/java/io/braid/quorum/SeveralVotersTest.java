@@ -113,7 +113,8 @@ class SeveralVotersTest {
         assertThat(added.error()).isEqualTo(Errors.NONE);
         assertThat(added.generation()).isPositive();
         QuorumNode node = quorum.start(4, known).node();
-        TestQuorum.await("the new controller is not a voter", () -> node.voters().size() == 4);
+        TestQuorum.await(
+                "the new controller is not a voter", () -> node.voters().size() == 4);
         TestQuorum.await(
                 "the broker does not know the new controller",
                 () -> broker.image().controller(4).isPresent());
@@ -169,8 +170,10 @@ class SeveralVotersTest {
                 "the replacement is not a voter",
                 () -> quorum.leader().node().voters().size() == 3
                         && quorum.leader().node().voters().contains(node.self()));
-        TestQuorum.await("the replacement does not know that it is a voter", () -> node.voters().contains(node.self()));
-        TestQuorum.await("the replacement has no image", () -> node.image().broker(1).isPresent());
+        TestQuorum.await("the replacement does not know that it is a voter", () -> node.voters()
+                .contains(node.self()));
+        TestQuorum.await(
+                "the replacement has no image", () -> node.image().broker(1).isPresent());
         assertThat(node.self().generation()).isPositive();
 
         int other = quorum.all().stream()
@@ -253,8 +256,10 @@ class SeveralVotersTest {
                 .isEqualTo(Errors.NONE);
         List<ControllerImage> both = List.of(quorum.configured().get(0), second);
         QuorumNode node = quorum.start(2, both).node();
-        TestQuorum.await("the new controller is not a voter", () -> node.voters().size() == 2);
+        TestQuorum.await(
+                "the new controller is not a voter", () -> node.voters().size() == 2);
         TestClusters.createWithOneBroker(quorum.leader().node());
-        TestQuorum.await("the new controller has no image", () -> node.image().broker(1).isPresent());
+        TestQuorum.await(
+                "the new controller has no image", () -> node.image().broker(1).isPresent());
     }
 }

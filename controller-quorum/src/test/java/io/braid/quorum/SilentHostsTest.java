@@ -131,7 +131,8 @@ class SilentHostsTest {
         List<QuorumNode> others = new ArrayList<>(nodes);
         others.remove(behind);
         int topics = 0;
-        for (QuorumNode each : List.of(others.get(0), others.get(1), others.get(0))) { // only entire segments are purged
+        for (QuorumNode each :
+                List.of(others.get(0), others.get(1), others.get(0))) { // only entire segments are purged
             TestQuorum.await(
                     "the node is not the leader",
                     () -> each.leads() || leader(others).handOver(each.self()).join());
@@ -147,7 +148,9 @@ class SilentHostsTest {
         QuorumNode back = opened(start(behind + 1));
         nodes.set(behind, back);
         TestQuorum.await(
-                "the follower does not catch up", Duration.ofSeconds(150), () -> back.image().version() >= version);
+                "the follower does not catch up",
+                Duration.ofSeconds(150),
+                () -> back.image().version() >= version);
         long snapshot = Files.size(snapshots(behind + 1).get(0));
         assertThat(snapshot).isGreaterThan(25 * SLOW_BYTES_PER_SECOND);
         assertThat(link.toServer() - before).isBetween(snapshot, snapshot * 3 / 2);

@@ -33,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.Awaitility;
 
 /** Real controllers on loopback, each with a separate directory. Owned by the test thread. */
 final class TestQuorum implements AutoCloseable {
@@ -312,13 +313,13 @@ final class TestQuorum implements AutoCloseable {
     }
 
     static void await(String what, Duration timeout, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(what);
-            }
-            java.util.concurrent.locks.LockSupport.parkNanos(2_000_000);
-        }
+        Awaitility.await(what)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(timeout)
+                .until(condition::getAsBoolean);
     }
 
     @Override

@@ -27,7 +27,10 @@ final class AclResources {
     @Option(names = "--group", paramLabel = "NAME", description = "A group, with wildcards as in --topic.")
     private List<String> groups = new ArrayList<>();
 
-    @Option(names = "--transactional-id", paramLabel = "NAME", description = "A transactional id, with wildcards as in --topic.")
+    @Option(
+            names = "--transactional-id",
+            paramLabel = "NAME",
+            description = "A transactional id, with wildcards as in --topic.")
     private List<String> transactionalIds = new ArrayList<>();
 
     @Option(names = "--cluster", description = "The cluster resource.")

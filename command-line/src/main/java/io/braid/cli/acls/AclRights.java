@@ -16,7 +16,8 @@ final class AclRights {
             names = "--allow",
             paramLabel = "OPERATION",
             split = ",",
-            description = "Comma-separated operations to allow: read, write, create, describe, delete, alter," + " describe-configs, alter-configs, cluster-action, idempotent-write or all.")
+            description = "Comma-separated operations to allow: read, write, create, describe, delete, alter,"
+                    + " describe-configs, alter-configs, cluster-action, idempotent-write or all.")
     private List<String> allowed = new ArrayList<>();
 
     @Option(

@@ -13,7 +13,10 @@ import picocli.CommandLine.Parameters;
 /** The options that filter ACLs. An ACL must match all of them. */
 final class AclSelection {
 
-    @Parameters(arity = "0..1", paramLabel = "PRINCIPAL", description = "Only ACLs of this principal: a user name or TYPE:NAME.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PRINCIPAL",
+            description = "Only ACLs of this principal: a user name or TYPE:NAME.")
     private String principal;
 
     @Mixin

@@ -5,10 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code braid acls} command group. */
-@Command(
-        name = "acls",
-        description = "Create, list and delete ACLs.",
-        synopsisSubcommandLabel = "COMMAND")
+@Command(name = "acls", description = "Create, list and delete ACLs.", synopsisSubcommandLabel = "COMMAND")
 public final class AclsCommand {
     private AclsCommand() {}
 

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "create",
-        description = "Allow or deny operations for a principal. Creates one ACL for each combination of operation," + " resource and host.",
+        description = "Allow or deny operations for a principal. Creates one ACL for each combination of operation,"
+                + " resource and host.",
         sortOptions = false)
 final class AclsCreateCommand implements Callable<Integer> {
 
@@ -60,7 +61,8 @@ final class AclsCreateCommand implements Callable<Integer> {
         }
         if (acls.isEmpty()) {
             throw CliException.usage(
-                    "specify operations with --allow or --deny, and resources with --prefix, --topic, --group," + " --transactional-id or --cluster");
+                    "specify operations with --allow or --deny, and resources with --prefix, --topic, --group,"
+                            + " --transactional-id or --cluster");
         }
         try (Admin admin = Admin.create(options.connected(Map.of()))) {
             admin.createAcls(acls).all().get();

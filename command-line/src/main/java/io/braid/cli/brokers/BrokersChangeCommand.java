@@ -33,8 +33,8 @@ abstract class BrokersChangeCommand extends OperatorCommand {
 
     @Command(
             name = "cordon",
-            description =
-                    "Stop assigning replicas to a broker, and prefer other brokers as leaders. The broker keeps" + " its current replicas.",
+            description = "Stop assigning replicas to a broker, and prefer other brokers as leaders. The broker keeps"
+                    + " its current replicas.",
             sortOptions = false)
     static final class Cordon extends BrokersChangeCommand {
         Cordon(Console console) {
@@ -47,7 +47,10 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         }
     }
 
-    @Command(name = "uncordon", description = "Allow replicas to be assigned to a cordoned broker again.", sortOptions = false)
+    @Command(
+            name = "uncordon",
+            description = "Allow replicas to be assigned to a cordoned broker again.",
+            sortOptions = false)
     static final class Uncordon extends BrokersChangeCommand {
         Uncordon(Console console) {
             super(console, "uncordoned");

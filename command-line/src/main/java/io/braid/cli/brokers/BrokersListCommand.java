@@ -8,7 +8,10 @@ import io.braid.cli.operator.ShardView;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-@Command(name = "list", description = "List the registered brokers with their state, shard counts and size.", sortOptions = false)
+@Command(
+        name = "list",
+        description = "List the registered brokers with their state, shard counts and size.",
+        sortOptions = false)
 final class BrokersListCommand extends OperatorCommand {
     BrokersListCommand(Console console) {
         super(console);

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restart-check",
-        description =
-                "Check whether a broker can be stopped without disruption. Exits with 0 if it can; otherwise" + " prints the reasons and exits with 1.",
+        description = "Check whether a broker can be stopped without disruption. Exits with 0 if it can; otherwise"
+                + " prints the reasons and exits with 1.",
         sortOptions = false)
 final class BrokersRestartCheckCommand extends OperatorCommand {
     @Parameters(paramLabel = "ID", description = "The broker id.")

@@ -11,7 +11,8 @@ public final class BootstrapOption {
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT",
-            description = "Comma-separated broker addresses. Default: bootstrap.servers from --command-config, then" + " $BRAID_BOOTSTRAP, then 127.0.0.1:9092.")
+            description = "Comma-separated broker addresses. Default: bootstrap.servers from --command-config, then"
+                    + " $BRAID_BOOTSTRAP, then 127.0.0.1:9092.")
     private String bootstrap;
 
     /**

@@ -129,7 +129,8 @@ public final class PageClient implements AutoCloseable {
     private <T extends PageResponse> CompletableFuture<T> page(
             BrokerLink link, short api, ApiMessage request, Class<T> type) {
         if (!link.versions().speaks(api)) {
-            throw new UnsupportedVersionException("broker " + link.node().id() + " does not support " + PageApis.api(api).name());
+            throw new UnsupportedVersionException("broker " + link.node().id() + " does not support "
+                    + PageApis.api(api).name());
         }
         return link.send(api, PageApis.VERSION, request, patience).thenApply(answer -> {
             T page = type.cast(answer);

@@ -26,8 +26,8 @@ public final class SecurityOptions {
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description =
-                    "A file of Kafka client properties, such as bootstrap.servers, security.protocol, ssl.* and" + " sasl.*. 'braid secure' generates one. Default: $BRAID_CLIENT_CONFIG.")
+            description = "A file of Kafka client properties, such as bootstrap.servers, security.protocol, ssl.* and"
+                    + " sasl.*. 'braid secure' generates one. Default: $BRAID_CLIENT_CONFIG.")
     private Path file;
 
     private Endpoint.ConfigFile source;

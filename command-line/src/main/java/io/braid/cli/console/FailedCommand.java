@@ -6,7 +6,8 @@ public final class FailedCommand {
     private FailedCommand() {}
 
     public static int onFullHeap(Console console) {
-        console.error("out of memory with a heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MB; set a larger one, such as BRAID_JVM_OPTS=-Xmx1g");
+        console.error("out of memory with a heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                + " MB; set a larger one, such as BRAID_JVM_OPTS=-Xmx1g");
         return ExitCode.FAILED;
     }
 

@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
         name = "consume",
         description = {
             "Print the records of a topic, unmodified and each followed by a newline.",
-            "By default, reads all partitions from the latest offset until you stop it. Does not join a" + " group or commit offsets."
+            "By default, reads all partitions from the latest offset until you stop it. Does not join a"
+                    + " group or commit offsets."
         },
         sortOptions = false)
 public final class ConsumeCommand implements Callable<Integer> {
@@ -50,7 +51,8 @@ public final class ConsumeCommand implements Callable<Integer> {
                 names = "--offset",
                 paramLabel = "OFFSET",
                 converter = StartOffset.Converter.class,
-                description = "Where to start in each partition: an offset, -N for the last N records, earliest or latest.")
+                description =
+                        "Where to start in each partition: an offset, -N for the last N records, earliest or latest.")
         private StartOffset offset = StartOffset.LATEST;
     }
 
@@ -60,13 +62,19 @@ public final class ConsumeCommand implements Callable<Integer> {
     @ArgGroup(exclusive = true)
     private Start start = new Start();
 
-    @Option(names = "--partition", paramLabel = "N", split = ",", description = "Comma-separated partitions to read. Default: all.")
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            split = ",",
+            description = "Comma-separated partitions to read. Default: all.")
     private List<Integer> partitions = new ArrayList<>();
 
     @Option(names = "--max", paramLabel = "N", description = "Exit after N records.")
     private Optional<Long> max = Optional.empty();
 
-    @Option(names = "--exit-at-end", description = "Exit after reading the records that existed when the command started.")
+    @Option(
+            names = "--exit-at-end",
+            description = "Exit after reading the records that existed when the command started.")
     private boolean exitAtEnd;
 
     @Option(

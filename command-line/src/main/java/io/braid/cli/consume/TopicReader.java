@@ -64,8 +64,8 @@ final class TopicReader {
                 source.partitionCount(name).orElseThrow(() -> CliException.failed("topic " + name + " does not exist"));
         for (int partition : wanted) {
             if (partition < 0 || partition >= count) {
-                throw CliException.failed(
-                        "topic " + name + " has no partition " + partition + ": its partitions are 0 to " + (count - 1));
+                throw CliException.failed("topic " + name + " has no partition " + partition
+                        + ": its partitions are 0 to " + (count - 1));
             }
         }
         topic = name;

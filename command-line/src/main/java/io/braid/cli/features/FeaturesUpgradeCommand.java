@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "upgrade",
-        description = "Upgrade metadata.version. Every node must already run a release that supports the level. You" + " cannot downgrade afterward.",
+        description = "Upgrade metadata.version. Every node must already run a release that supports the level. You"
+                + " cannot downgrade afterward.",
         sortOptions = false)
 final class FeaturesUpgradeCommand implements Callable<Integer> {
     @Option(

@@ -24,10 +24,18 @@ final class GroupsListCommand implements Callable<Integer> {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only groups whose ids start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--state", paramLabel = "STATE", split = ",", description = "Only groups in these comma-separated states, such as Stable or Empty.")
+    @Option(
+            names = "--state",
+            paramLabel = "STATE",
+            split = ",",
+            description = "Only groups in these comma-separated states, such as Stable or Empty.")
     private Set<String> states = new LinkedHashSet<>();
 
-    @Option(names = "--type", paramLabel = "TYPE", split = ",", description = "Only groups of these comma-separated types: classic or consumer.")
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            split = ",",
+            description = "Only groups of these comma-separated types: classic or consumer.")
     private Set<String> types = new LinkedHashSet<>();
 
     @Mixin

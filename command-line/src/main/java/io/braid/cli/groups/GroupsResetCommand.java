@@ -49,10 +49,14 @@ final class GroupsResetCommand implements Callable<Integer> {
                 names = "--to-time",
                 paramLabel = "TIME",
                 description =
-                        "Reset to the first record at or after a time, such as 2026-01-31T10:00:00Z, or to the end if" + " there is no such record.")
+                        "Reset to the first record at or after a time, such as 2026-01-31T10:00:00Z, or to the end if"
+                                + " there is no such record.")
         private Optional<String> time = Optional.empty();
 
-        @Option(names = "--shift", paramLabel = "N", description = "Shift offsets by N records; negative values rewind.")
+        @Option(
+                names = "--shift",
+                paramLabel = "N",
+                description = "Shift offsets by N records; negative values rewind.")
         private Optional<Long> shift = Optional.empty();
     }
 
@@ -65,7 +69,8 @@ final class GroupsResetCommand implements Callable<Integer> {
     @Option(
             names = "--topic",
             paramLabel = "TOPIC[:N,N...]",
-            description = "A topic to reset, optionally with a list of partitions. Default: all partitions for which" + " the group has a committed offset.")
+            description = "A topic to reset, optionally with a list of partitions. Default: all partitions for which"
+                    + " the group has a committed offset.")
     private List<String> topics = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Print the new offsets without committing them.")

@@ -17,7 +17,10 @@ import picocli.CommandLine.Parameters;
 final class LogOptions {
     private static final String LOCK_FILE = ".lock";
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "A data directory (log.dirs), or a shard directory in it (DIR/shards/ID).")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "A data directory (log.dirs), or a shard directory in it (DIR/shards/ID).")
     private Path directory;
 
     @Option(names = "--shard", paramLabel = "ID", description = "Only this shard.")
@@ -25,8 +28,8 @@ final class LogOptions {
 
     @Option(
             names = "--force",
-            description =
-                    "Read even if a node is using the directory. This is safe, but the tail of a log that is" + " being written may appear corrupt.")
+            description = "Read even if a node is using the directory. This is safe, but the tail of a log that is"
+                    + " being written may appear corrupt.")
     private boolean force;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
@@ -74,7 +77,8 @@ final class LogOptions {
         }
         try (FileChannel channel = FileChannel.open(lock.get(), StandardOpenOption.WRITE)) {
             if (!isFree(channel)) {
-                throw CliException.failed(dataDirectory().orElseThrow() + " is in use by a node; stop the node, or use --force to read anyway");
+                throw CliException.failed(dataDirectory().orElseThrow()
+                        + " is in use by a node; stop the node, or use --force to read anyway");
             }
             work.run();
         }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "verify",
-        description =
-                "Read the logs in full, verify all checksums, and check that segments, indexes and" + " checkpoints are consistent. Prints one line per problem, and exits with 1 if there are any.",
+        description = "Read the logs in full, verify all checksums, and check that segments, indexes and"
+                + " checkpoints are consistent. Prints one line per problem, and exits with 1 if there are any.",
         sortOptions = false)
 final class LogVerifyCommand implements Callable<Integer> {
 

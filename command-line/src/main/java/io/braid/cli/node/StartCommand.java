@@ -10,15 +10,15 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "start",
-        description =
-                "Start a node in the foreground. SIGTERM or Ctrl-C shuts it down cleanly; a second signal" + " stops it immediately.",
+        description = "Start a node in the foreground. SIGTERM or Ctrl-C shuts it down cleanly; a second signal"
+                + " stops it immediately.",
         sortOptions = false)
 public final class StartCommand implements Callable<Integer> {
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Properties file; its keys: docs/reference/configuration.md.")
+            description = "The node's properties file. See docs/reference/configuration.md for the keys.")
     private Path file;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a configuration key, overriding the file.")

@@ -33,7 +33,8 @@ public record StartOffset(Kind kind, long value) {
                 long value = Long.parseLong(text);
                 return value < 0 ? new StartOffset(Kind.FROM_END, -value) : new StartOffset(Kind.ABSOLUTE, value);
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("must be an offset, -N for N records before the end, earliest or latest");
+                throw new TypeConversionException(
+                        "must be an offset, -N for N records before the end, earliest or latest");
             }
         }
     }

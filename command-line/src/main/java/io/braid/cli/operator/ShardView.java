@@ -133,7 +133,8 @@ public final class ShardView {
         return ids.isEmpty()
                 ? image().shards()
                 : ids.stream()
-                        .map(id -> image().shard(id).orElseThrow(() -> CliException.failed("shard " + id + " does not exist")))
+                        .map(id -> image().shard(id)
+                                .orElseThrow(() -> CliException.failed("shard " + id + " does not exist")))
                         .toList();
     }
 }

@@ -25,7 +25,9 @@ import picocli.CommandLine.Parameters;
         name = "produce",
         description = {
             "Write each line of standard input to a topic as one record, unmodified.",
-            "The newline is not part of the record, and the last line does not need one. Lines without a" + " key are spread across the partitions, so to keep their order, use --partition or a topic" + " with one partition.",
+            "The newline is not part of the record, and the last line does not need one. Lines without a"
+                    + " key are spread across the partitions, so to keep their order, use --partition or a topic"
+                    + " with one partition.",
             "Text that starts with a byte order mark (UTF-8 or UTF-16) is converted to UTF-8, without the mark and"
                     + " without carriage returns before newlines. Bytes that are not text are stored unchanged. Use --raw"
                     + " for binary data, which can resemble marked text."
@@ -52,21 +54,26 @@ public final class ProduceCommand implements Callable<Integer> {
     @Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
     private boolean raw;
 
-    @Option(names = "--partition", paramLabel = "N", description = "The partition to write to. Default: chosen by key, or spread across partitions for lines" + " without a key.")
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "The partition to write to. Default: chosen by key, or spread across partitions for lines"
+                    + " without a key.")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(
             names = "--if-end-is",
             paramLabel = "OFFSET",
-            description =
-                    "Write all lines atomically, and only if the partition's end offset is OFFSET, that is, if" + " nobody has written since you read up to it.")
+            description = "Write all lines atomically, and only if the partition's end offset is OFFSET, that is, if"
+                    + " nobody has written since you read up to it.")
     private Optional<Long> end = Optional.empty();
 
     @Option(
             names = "--acks",
             paramLabel = "0|1|all",
             defaultValue = "all",
-            description = "The acknowledgments to wait for: none, the leader, or all in-sync replicas. Default:" + " ${DEFAULT-VALUE}.")
+            description = "The acknowledgments to wait for: none, the leader, or all in-sync replicas. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private String acks;
 
     @Option(

@@ -38,7 +38,8 @@ final class TogetherSender implements RecordSender {
     public void send(ProducerRecord<byte[], byte[]> record, SendCallback callback) {
         bytes += record.value().length;
         if (bytes > maxBytes) {
-            throw new IllegalArgumentException("the records of a conditional append must not exceed " + maxBytes + " bytes");
+            throw new IllegalArgumentException(
+                    "the records of a conditional append must not exceed " + maxBytes + " bytes");
         }
         records.add(record);
         callbacks.add(callback);

@@ -66,11 +66,14 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
 
     @Command(
             name = "add",
-            description = "Add a controller to the quorum. Then start it with an empty metadata directory and with its" + " own address in controller.quorum.voters.",
+            description = "Add a controller to the quorum. Then start it with an empty metadata directory and with its"
+                    + " own address in controller.quorum.voters.",
             sortOptions = false)
     static final class Add extends QuorumChangeCommand {
 
-        @Parameters(paramLabel = "ID@HOST:PORT[:RAFT-PORT]", description = "The controller, in the format of controller.quorum.voters.")
+        @Parameters(
+                paramLabel = "ID@HOST:PORT[:RAFT-PORT]",
+                description = "The controller, in the format of controller.quorum.voters.")
         private String controller;
 
         Add(Console console) {
@@ -108,7 +111,8 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
 
     @Command(
             name = "replace",
-            description = "Allow a controller that lost its disk to rejoin with an empty metadata directory, at the" + " same or a new address. The controller must not be running.",
+            description = "Allow a controller that lost its disk to rejoin with an empty metadata directory, at the"
+                    + " same or a new address. The controller must not be running.",
             sortOptions = false)
     static final class Replace extends QuorumChangeCommand {
 

@@ -30,7 +30,8 @@ final class QuorumOptions {
     @Option(
             names = "--controller",
             paramLabel = "HOST:PORT",
-            description = "The controller.listener address of any controller. Default: bootstrap.controllers from" + " --command-config, then $BRAID_CONTROLLER, then 127.0.0.1:9093.")
+            description = "The controller.listener address of any controller. Default: bootstrap.controllers from"
+                    + " --command-config, then $BRAID_CONTROLLER, then 127.0.0.1:9093.")
     private String controller;
 
     @Option(
@@ -43,8 +44,8 @@ final class QuorumOptions {
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description =
-                    "The private key (PKCS #8 PEM), for controllers that set cluster.tls.key.file. Requires" + " --tls-certificate and --tls-authority.")
+            description = "The private key (PKCS #8 PEM), for controllers that set cluster.tls.key.file. Requires"
+                    + " --tls-certificate and --tls-authority.")
     private Path tlsKey;
 
     @Option(names = "--tls-certificate", paramLabel = "FILE", description = "The certificate chain of that key (PEM).")

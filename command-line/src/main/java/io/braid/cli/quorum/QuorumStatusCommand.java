@@ -17,8 +17,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "status",
-        description =
-                "Show the leader, the voters and their lag, the controllers that are expected to join, and" + " the brokers.",
+        description = "Show the leader, the voters and their lag, the controllers that are expected to join, and"
+                + " the brokers.",
         sortOptions = false)
 final class QuorumStatusCommand implements Callable<Integer> {
 

@@ -27,7 +27,10 @@ final class QuotaHolder {
     @Option(names = "--address", paramLabel = "IP", description = "A client IP address, or * for the default.")
     private String address;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "A topic name prefix. All topics with the prefix share the quota.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "A topic name prefix. All topics with the prefix share the quota.")
     private String prefix;
 
     /**
@@ -44,7 +47,8 @@ final class QuotaHolder {
             names.put("topic-prefix", prefix);
         }
         if (names.isEmpty() || ((address != null || prefix != null) && names.size() > 1)) {
-            throw CliException.usage("specify the quota entity: --user, --client-id or both, or else --address or --prefix");
+            throw CliException.usage(
+                    "specify the quota entity: --user, --client-id or both, or else --address or --prefix");
         }
         return new ClientQuotaEntity(names);
     }

@@ -15,7 +15,10 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "delete", description = "Delete all quotas of a user, client id, address or topic prefix.", sortOptions = false)
+@Command(
+        name = "delete",
+        description = "Delete all quotas of a user, client id, address or topic prefix.",
+        sortOptions = false)
 final class QuotasDeleteCommand implements Callable<Integer> {
 
     @Mixin

@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "set", description = "Set quotas. Quotas that you do not specify remain unchanged.", sortOptions = false)
+@Command(
+        name = "set",
+        description = "Set quotas. Quotas that you do not specify remain unchanged.",
+        sortOptions = false)
 final class QuotasSetCommand implements Callable<Integer> {
 
     @Mixin
@@ -30,7 +33,10 @@ final class QuotasSetCommand implements Callable<Integer> {
     @Option(names = "--consume", paramLabel = "BYTES", description = "The fetch rate, in bytes per second.")
     private Double consume;
 
-    @Option(names = "--request-time", paramLabel = "PERCENT", description = "The request time, as a percentage of one network thread.")
+    @Option(
+            names = "--request-time",
+            paramLabel = "PERCENT",
+            description = "The request time, as a percentage of one network thread.")
     private Double requestTime;
 
     @Option(
@@ -39,13 +45,19 @@ final class QuotasSetCommand implements Callable<Integer> {
             description = "The number of partitions created or deleted per second.")
     private Double mutations;
 
-    @Option(names = "--connections", paramLabel = "N", description = "The number of new connections per second from an address.")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "The number of new connections per second from an address.")
     private Double connections;
 
     @Option(names = "--topics", paramLabel = "N", description = "The maximum number of topics with the prefix.")
     private Double topics;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "The maximum total number of partitions of the topics with the prefix.")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "The maximum total number of partitions of the topics with the prefix.")
     private Double partitions;
 
     @Option(
@@ -79,7 +91,8 @@ final class QuotasSetCommand implements Callable<Integer> {
         ClientQuotaEntity entity = holder.entity();
         if (changes.isEmpty()) {
             throw CliException.usage(
-                    "specify a quota: --produce, --consume, --request-time, --mutations, --connections, --topics," + " --partitions or --stored");
+                    "specify a quota: --produce, --consume, --request-time, --mutations, --connections, --topics,"
+                            + " --partitions or --stored");
         }
         try (Admin admin = Admin.create(options.connected(Map.of()))) {
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))

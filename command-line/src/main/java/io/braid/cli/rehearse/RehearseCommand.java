@@ -33,7 +33,10 @@ import picocli.CommandLine.Option;
  * load (-XX:DumpLoadedClassList). Runs a single node, then a replicated cluster of three, in which one node restarts
  * and regains leadership. That last step matters because clients of a shard wait while a new leader loads classes.
  */
-@Command(name = "rehearse", description = "Run a short workload that loads the classes of a node and its clients.", hidden = true)
+@Command(
+        name = "rehearse",
+        description = "Run a short workload that loads the classes of a node and its clients.",
+        hidden = true)
 public final class RehearseCommand implements Callable<Integer> {
 
     private static final Pattern KAFKA_ADDRESS = Pattern.compile(" kafka=([^ ,]+)");
@@ -61,7 +64,10 @@ public final class RehearseCommand implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    @Option(names = "--load", paramLabel = "ROUNDS", description = "Also put the nodes under load, with 14 MB per round.")
+    @Option(
+            names = "--load",
+            paramLabel = "ROUNDS",
+            description = "Also put the nodes under load, with 14 MB per round.")
     private int loadRounds;
 
     private final Console console;

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "delete",
-        description = "Delete a rule or some of its settings. The topics remain, and their other settings and" + " defaults apply.",
+        description = "Delete a rule or some of its settings. The topics remain, and their other settings and"
+                + " defaults apply.",
         sortOptions = false)
 final class RulesDeleteCommand implements Callable<Integer> {
 

@@ -27,7 +27,8 @@ final class RulesSetCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "KEY=VALUE",
-            description = "Any topic config, or auto.create.topics.enable, num.partitions, default.replication.factor" + " or empty.topic.retention.ms.")
+            description = "Any topic config, or auto.create.topics.enable, num.partitions, default.replication.factor"
+                    + " or empty.topic.retention.ms.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Mixin

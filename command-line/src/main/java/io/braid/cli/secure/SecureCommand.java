@@ -33,20 +33,21 @@ import picocli.CommandLine.Parameters;
         name = "secure",
         description = {
             "Generate CAs, certificates, a configuration for each node, and an admin user with a password.",
-            "Run it again on the same directory to renew the certificates with the same CAs, or to issue" + " certificates for additional nodes. Nothing else changes."
+            "Run it again on the same directory to renew the certificates with the same CAs, or to issue"
+                    + " certificates for additional nodes. Nothing else changes."
         },
         sortOptions = false)
 public final class SecureCommand implements Callable<Integer> {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
-    private static final Duration CERTIFICATE_LIFE =
-            Duration.ofDays(825); // some clients reject a longer validity
+    private static final Duration CERTIFICATE_LIFE = Duration.ofDays(825); // some clients reject a longer validity
     private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
 
     @Parameters(
             paramLabel = "HOST",
             arity = "0..*",
-            description = "The host names or addresses by which clients and other nodes reach the nodes. Default: localhost.")
+            description =
+                    "The host names or addresses by which clients and other nodes reach the nodes. Default: localhost.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
@@ -59,14 +60,15 @@ public final class SecureCommand implements Callable<Integer> {
     @Option(
             names = "--installed",
             paramLabel = "DIR",
-            description = "The directory in which each node's files will be installed, such as /etc/braid. Default:" + " where they are generated.")
+            description = "The directory in which each node's files will be installed, such as /etc/braid. Default:"
+                    + " where they are generated.")
     private Path installed;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description =
-                    "An additional host name or address for every node's certificate, such as that of a load" + " balancer. Can be repeated.")
+            description = "An additional host name or address for every node's certificate, such as that of a load"
+                    + " balancer. Can be repeated.")
     private List<String> names = new ArrayList<>();
 
     private final Console console;
@@ -204,7 +206,8 @@ public final class SecureCommand implements Callable<Integer> {
 
     private void explain(boolean fresh) {
         if (!fresh) {
-            console.line("Wrote new certificates to " + directory + "; running nodes reload them once you install them.");
+            console.line(
+                    "Wrote new certificates to " + directory + "; running nodes reload them once you install them.");
             return;
         }
         console.line("Start" + (hosts.size() == 1 ? ":" : " (each node on its own host, with its own files):"));
@@ -222,8 +225,8 @@ public final class SecureCommand implements Callable<Integer> {
                 + ":9092 -X security.protocol=SASL_SSL -X sasl.mechanism=PLAIN"
                 + " -X ssl.ca.location=" + directory.resolve("authority.pem")
                 + " -X sasl.username=admin -X sasl.password=...");
-        console.line(
-                "Do not copy authority.key or cluster-authority.key to the nodes: anyone who has them can" + " issue trusted certificates.");
+        console.line("Do not copy authority.key or cluster-authority.key to the nodes: anyone who has them can"
+                + " issue trusted certificates.");
     }
 
     private static Instant from() {

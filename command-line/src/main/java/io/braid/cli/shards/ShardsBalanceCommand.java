@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
         name = "balance",
         description = {
             "Move shards to balance the load across running, uncordoned brokers.",
-            "Prints the moves, each broker's load before and after, and the bytes to copy compared with" + " the lower bound for any such plan."
+            "Prints the moves, each broker's load before and after, and the bytes to copy compared with"
+                    + " the lower bound for any such plan."
         },
         sortOptions = false)
 final class ShardsBalanceCommand extends PlanCommand {
@@ -22,7 +23,8 @@ final class ShardsBalanceCommand extends PlanCommand {
             names = "--by",
             paramLabel = "GOAL",
             defaultValue = "bytes",
-            description = "What to balance: bytes (stored size), rate (write rate) or leaders (copies no data)." + " Default: bytes.")
+            description = "What to balance: bytes (stored size), rate (write rate) or leaders (copies no data)."
+                    + " Default: bytes.")
     private Goal goal;
 
     @Option(

@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "drain",
-        description = "Cordon a broker and move all replicas off it, whether or not it is running. You can then" + " remove the broker.",
+        description = "Cordon a broker and move all replicas off it, whether or not it is running. You can then"
+                + " remove the broker.",
         sortOptions = false)
 final class ShardsDrainCommand extends PlanCommand {
     @Parameters(paramLabel = "BROKER", description = "The broker id.")

@@ -22,7 +22,9 @@ import picocli.CommandLine.Parameters;
         name = "elect",
         description = {
             "Move leadership of shards to their preferred leaders.",
-            "With --unclean, elect a running replica for each shard that has no leader, even if that" + " replica is not in sync. Records that it lacks are lost, including acknowledged ones. Use" + " this only if the last in-sync replicas will not come back."
+            "With --unclean, elect a running replica for each shard that has no leader, even if that"
+                    + " replica is not in sync. Records that it lacks are lost, including acknowledged ones. Use"
+                    + " this only if the last in-sync replicas will not come back."
         },
         sortOptions = false)
 final class ShardsElectCommand extends OperatorCommand {

@@ -11,10 +11,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "list",
-        description = "List shards with their leader, replicas, ISR and size.",
-        sortOptions = false)
+@Command(name = "list", description = "List shards with their leader, replicas, ISR and size.", sortOptions = false)
 final class ShardsListCommand extends OperatorCommand {
     @Option(names = "--broker", paramLabel = "ID", description = "Only shards with a replica on this broker.")
     private Optional<Integer> broker = Optional.empty();

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "move",
         description = {
             "Move shards, with all their partitions, to other brokers.",
-            "The old replicas are removed only after the new ones have caught up and joined the ISR. A" + " move continues across restarts and failures. To cancel it, move the shard back."
+            "The old replicas are removed only after the new ones have caught up and joined the ISR. A"
+                    + " move continues across restarts and failures. To cancel it, move the shard back."
         },
         sortOptions = false)
 final class ShardsMoveCommand extends OperatorCommand {

@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "throttle",
         description = {
-            "Show or change the replication throttle of running brokers: the total rate at which a" + " broker's replicas catch up, and the number of incoming moves that it copies concurrently.",
+            "Show or change the replication throttle of running brokers: the total rate at which a"
+                    + " broker's replicas catch up, and the number of incoming moves that it copies concurrently.",
             "Without options, shows the current values of each running broker."
         },
         sortOptions = false)
@@ -40,10 +41,16 @@ final class ShardsThrottleCommand implements Callable<Integer> {
 
     private static final String AT_ONCE = ReplicationKeys.MOVE_MAX_CONCURRENT.name();
 
-    @Option(names = "--rate", paramLabel = "BYTES", description = "The maximum catch-up rate per broker, in bytes per second.")
+    @Option(
+            names = "--rate",
+            paramLabel = "BYTES",
+            description = "The maximum catch-up rate per broker, in bytes per second.")
     private Optional<Long> rate = Optional.empty();
 
-    @Option(names = "--at-once", paramLabel = "N", description = "The maximum number of shards that a broker copies concurrently.")
+    @Option(
+            names = "--at-once",
+            paramLabel = "N",
+            description = "The maximum number of shards that a broker copies concurrently.")
     private Optional<Integer> atOnce = Optional.empty();
 
     @Option(names = "--reset", description = "Revert both limits to the values in the brokers' configuration files.")

@@ -18,7 +18,8 @@ final class ClientLimits {
                 ? Optional.empty()
                 : Optional.of(String.format(
                         Locale.ROOT,
-                        "clients based on librdkafka, such as kcat and confluent-kafka, cannot use %s: they support" + " at most %,d partitions per topic",
+                        "clients based on librdkafka, such as kcat and confluent-kafka, cannot use %s: they support"
+                                + " at most %,d partitions per topic",
                         topic,
                         LIBRDKAFKA_PARTITIONS));
     }

@@ -72,7 +72,8 @@ final class PagedTopicCatalog implements TopicCatalog {
 
     private DescribeTopicPartitionsResponseData page(Collection<String> names, String topic, int partition) {
         return pages.ask(
-                "the list of topics", link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, PATIENCE));
+                "the list of topics",
+                link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, PATIENCE));
     }
 
     @Override

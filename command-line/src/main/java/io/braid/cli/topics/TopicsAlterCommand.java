@@ -47,8 +47,8 @@ final class TopicsAlterCommand implements Callable<Integer> {
             names = "--unclean-election",
             arity = "1",
             paramLabel = "true|false",
-            description =
-                    "Whether an out-of-sync replica may become leader when no in-sync replica is available, which" + " can lose acknowledged records. Applies to all topics in the topic's pool.")
+            description = "Whether an out-of-sync replica may become leader when no in-sync replica is available, which"
+                    + " can lose acknowledged records. Applies to all topics in the topic's pool.")
     private Optional<Boolean> uncleanElection = Optional.empty();
 
     @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Set a topic config.")
@@ -71,7 +71,9 @@ final class TopicsAlterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (partitions.isEmpty() && configs.isEmpty() && deleted.isEmpty() && !altersPool()) {
-            throw CliException.usage("nothing to alter: specify --partitions, --replication-factor, --unclean-election, --config" + " or --delete-config");
+            throw CliException.usage(
+                    "nothing to alter: specify --partitions, --replication-factor, --unclean-election, --config"
+                            + " or --delete-config");
         }
         try (TopicsClient client = TopicsClient.connect(console, options)) {
             boolean altered = alterConfigs(client) && alterPartitions(client) && alterPool();
@@ -130,7 +132,9 @@ final class TopicsAlterCommand implements Callable<Integer> {
         List<String> altered = new ArrayList<>();
         replicationFactor.ifPresent(factor -> altered.add("replication factor " + factor));
         uncleanElection.ifPresent(unclean -> altered.add("unclean election " + (unclean ? "on" : "off")));
-        String line = "pool " + pool.poolId() + " now has " + String.join(" and ", altered) + ", which also affects " + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others)) + more;
+        String line = "pool " + pool.poolId() + " now has " + String.join(" and ", altered) + ", which also affects "
+                + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others))
+                + more;
         if (options.json()) {
             Map<String, Object> told = new LinkedHashMap<>();
             told.put("pool", pool.poolId());

@@ -27,7 +27,10 @@ final class TopicsCreateCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topic names.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions. Default: the broker's num.partitions.")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "The number of partitions. Default: the broker's num.partitions.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
@@ -45,7 +48,7 @@ final class TopicsCreateCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "KEY=VALUE",
-            description = "A setting: see docs/reference/configuration.md.")
+            description = "A topic config. See docs/reference/configuration.md.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(names = "--if-not-exists", description = "Do not fail if a topic already exists.")

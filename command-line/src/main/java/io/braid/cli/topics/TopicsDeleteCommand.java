@@ -30,8 +30,8 @@ final class TopicsDeleteCommand implements Callable<Integer> {
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description =
-                    "Delete all non-internal topics whose names start with this prefix. Shows their count and" + " asks for confirmation.")
+            description = "Delete all non-internal topics whose names start with this prefix. Shows their count and"
+                    + " asks for confirmation.")
     private String prefix;
 
     @Option(names = "--yes", description = "With --prefix, do not ask for confirmation.")

@@ -12,7 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "list", description = "List topics. For a view, also shows the prefix that it covers.", sortOptions = false)
+@Command(
+        name = "list",
+        description = "List topics. For a view, also shows the prefix that it covers.",
+        sortOptions = false)
 final class TopicsListCommand implements Callable<Integer> {
 
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names start with this prefix.")

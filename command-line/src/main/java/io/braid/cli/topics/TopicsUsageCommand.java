@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
         name = "usage",
         description = {
             "Show the total number of topics, partitions, records and bytes.",
-            "Records are counted from the log start offset to the log end offset. Bytes are counted for" + " one replica."
+            "Records are counted from the log start offset to the log end offset. Bytes are counted for"
+                    + " one replica."
         },
         sortOptions = false)
 final class TopicsUsageCommand implements Callable<Integer> {
@@ -36,9 +37,7 @@ final class TopicsUsageCommand implements Callable<Integer> {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names start with this prefix.")
     private String prefix = "";
 
-    @Option(
-            names = "--by-level",
-            description = "Group topics by the name component after the prefix.")
+    @Option(names = "--by-level", description = "Group topics by the name component after the prefix.")
     private boolean byLevel;
 
     @Option(
@@ -75,7 +74,8 @@ final class TopicsUsageCommand implements Callable<Integer> {
         }
         try (PageClient pages = new PageClient(options, PATIENCE)) {
             if (!pages.offered(PageApis.TOPIC_SUMS)) {
-                throw CliException.failed("not all brokers can report topic usage: some run an older release, or are not Braid brokers");
+                throw CliException.failed(
+                        "not all brokers can report topic usage: some run an older release, or are not Braid brokers");
             }
             Map<String, TopicSum> before = new HashMap<>();
             long beganNs = System.nanoTime();
@@ -98,7 +98,8 @@ final class TopicsUsageCommand implements Callable<Integer> {
     private static void remember(Map<String, TopicSum> sums, TopicSum sum) {
         sums.put(sum.prefix(), sum);
         if (sums.size() > MAX_SAMPLED) {
-            throw CliException.usage("--sample supports at most " + MAX_SAMPLED + " lines of output; use a longer --prefix");
+            throw CliException.usage(
+                    "--sample supports at most " + MAX_SAMPLED + " lines of output; use a longer --prefix");
         }
     }
 

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "abort",
-        description =
-                "Abort the open transactions of transactional ids. This fences their producers, which get an" + " error and must be restarted.",
+        description = "Abort the open transactions of transactional ids. This fences their producers, which get an"
+                + " error and must be restarted.",
         sortOptions = false)
 final class TransactionsAbortCommand implements Callable<Integer> {
 

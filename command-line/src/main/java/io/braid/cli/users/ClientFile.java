@@ -28,7 +28,8 @@ final class ClientFile {
     static String forUser(String user, String password, Map<String, String> own) {
         String protocol = own.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT");
         if (!protocol.startsWith("SASL_")) {
-            throw CliException.usage("--generate requires a SASL listener, but this command uses " + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG + "=" + protocol);
+            throw CliException.usage("--generate requires a SASL listener, but this command uses "
+                    + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG + "=" + protocol);
         }
         String mechanism = own.getOrDefault(SaslConfigs.SASL_MECHANISM, USUAL_MECHANISM);
         if (!mechanism.equals(PLAIN) && !mechanism.startsWith("SCRAM-")) {

@@ -5,10 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code braid users} command group. */
-@Command(
-        name = "users",
-        description = "Set passwords, and list and delete users.",
-        synopsisSubcommandLabel = "COMMAND")
+@Command(name = "users", description = "Set passwords, and list and delete users.", synopsisSubcommandLabel = "COMMAND")
 public final class UsersCommand {
     private UsersCommand() {}
 

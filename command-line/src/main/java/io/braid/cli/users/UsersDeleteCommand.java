@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "delete",
-        description = "Delete a user's credentials, so that the user can no longer authenticate. ACLs and quotas remain.",
+        description =
+                "Delete a user's credentials, so that the user can no longer authenticate. ACLs and quotas remain.",
         sortOptions = false)
 final class UsersDeleteCommand implements Callable<Integer> {
 

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Set a user's password, creating the user if necessary. Prompts for the password on a" + " terminal; otherwise reads the first line of standard input.",
+            "Set a user's password, creating the user if necessary. Prompts for the password on a"
+                    + " terminal; otherwise reads the first line of standard input.",
             "The password is valid for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN."
         },
         sortOptions = false)
@@ -44,8 +45,9 @@ final class UsersSetCommand implements Callable<Integer> {
     @Option(
             names = "--generate",
             paramLabel = "FILE",
-            description =
-                    "Generate a random password and write it to a new client properties file, for" + " --command-config and Kafka's tools. The file has this command's connection settings and the" + " user's credentials.")
+            description = "Generate a random password and write it to a new client properties file, for"
+                    + " --command-config and Kafka's tools. The file has this command's connection settings and the"
+                    + " user's credentials.")
     private Path file;
 
     @Mixin

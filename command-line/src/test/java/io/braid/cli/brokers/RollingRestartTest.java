@@ -1,6 +1,7 @@
 package io.braid.cli.brokers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.TestCluster;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes are restarted in order, as docs/guides/operations.md says, while clients write, read and commit. */
+/** Performs the rolling restart from docs/guides/operations.md on three nodes while clients produce, consume and commit. */
 @Timeout(180)
 @Tag("cluster")
 @Tag("long")
@@ -72,13 +73,18 @@ class RollingRestartTest {
     }
 
     /** Waits for the restart check to pass, as an operator would before stopping a node. */
-    private static void awaitSafe(TestCluster<TestNode> cluster, int id) throws InterruptedException {
-        CommandLineRun check;
-        do {
-            Thread.sleep(20);
-            check = CommandLineRun.of(
-                    "brokers", "restart-check", Integer.toString(id), "--bootstrap", cluster.bootstrap());
-        } while (check.code() != 0);
+    private static void awaitSafe(TestCluster<TestNode> cluster, int id) {
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> CommandLineRun.of(
+                                        "brokers",
+                                        "restart-check",
+                                        Integer.toString(id),
+                                        "--bootstrap",
+                                        cluster.bootstrap())
+                                .code()
+                        == 0);
     }
 
     /** The only member of a group. Reads every record once and commits after each poll. */
@@ -117,15 +123,16 @@ class RollingRestartTest {
             consumer.close();
         }
 
-        void awaitMore(long count) throws InterruptedException {
+        void awaitMore(long count) {
             awaitTotal(read.get() + count);
         }
 
-        void awaitTotal(long count) throws InterruptedException {
-            while (read.get() < count) {
-                assertThat(isAlive()).as(getName()).isTrue();
-                Thread.sleep(10);
-            }
+        void awaitTotal(long count) {
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(10))
+                    .atMost(Duration.ofMinutes(3))
+                    .failFast(getName() + " has stopped", () -> !isAlive() && read.get() < count)
+                    .until(() -> read.get() >= count);
         }
 
         void finish() {

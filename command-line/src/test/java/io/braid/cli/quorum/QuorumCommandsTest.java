@@ -1,15 +1,18 @@
 package io.braid.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.ThreeNodes;
 import io.braid.cli.CommandLineRun;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("long")
 class QuorumCommandsTest {
+    private static final ConditionFactory POLL =
+            await().pollInSameThread().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(3));
+
     @Test
     void controllersAreShownAndRemoved(@TempDir Path directory) throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory).startAll();
@@ -42,11 +48,12 @@ class QuorumCommandsTest {
                     "--controller",
                     nodes.controller(follower));
             assertThat(removed.out().trim()).startsWith("{\"controller\":" + follower + ",\"outcome\":\"removed\"");
-            ThreeNodes.await("the removed controller is still a voter", () -> quorum(admin).voters().size() == 2);
+            POLL.alias("the removed controller leaves the voters")
+                    .until(() -> quorum(admin).voters().size() == 2);
             admin.createTopics(List.of(new NewTopic("after", 1, (short) 3)))
                     .all()
                     .get();
-            ThreeNodes.await("a broker's metadata is not advancing", () -> quorum(admin).observers().stream()
+            POLL.alias("all brokers catch up with the metadata").until(() -> quorum(admin).observers().stream()
                     .allMatch(o -> o.logEndOffset() > describedVersion(nodes)));
         }
     }

@@ -159,12 +159,15 @@ class KafkaSettingsTest {
                 "linger.ms=soon              | Invalid value soon for configuration linger.ms: Not a number of type LONG",
                 "acks=2                      | Invalid value 2 for configuration acks: String must be one of: all, -1, 0, 1",
                 "compression.type=rar        | Invalid value rar for configuration compression.type: String must be one of: none, gzip, snappy, lz4, zstd",
-                "delivery.timeout.ms=5       | Invalid value 5 for configuration delivery.timeout.ms: must be" + " at least request.timeout.ms + linger.ms, which is 30005",
+                "delivery.timeout.ms=5       | Invalid value 5 for configuration delivery.timeout.ms: must be"
+                        + " at least request.timeout.ms + linger.ms, which is 30005",
                 "security.protocol=SSL       | Invalid value SSL for configuration security.protocol: only PLAINTEXT can be used here",
                 "acks=1 enable.idempotence=true | Invalid value true for configuration enable.idempotence: requires acks=all",
                 "transactional.id=t          | transactional.id cannot be used here: transactions are not supported",
-                "interceptor.classes=a.B     | interceptor.classes cannot be used here: interceptors are not" + " supported",
-                "partitioner.class=a.B       | partitioner.class cannot be used here: the only supported" + " partitioner is org.apache.kafka.clients.producer.RoundRobinPartitioner",
+                "interceptor.classes=a.B     | interceptor.classes cannot be used here: interceptors are not"
+                        + " supported",
+                "partitioner.class=a.B       | partitioner.class cannot be used here: the only supported"
+                        + " partitioner is org.apache.kafka.clients.producer.RoundRobinPartitioner",
             })
     void invalidAndUnsupportedValuesAreRejected(String given, String message) {
         assertThatThrownBy(() -> KafkaSettings.apply(settings(given), producer()))

@@ -1,18 +1,20 @@
 package io.braid.cli.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.ReplicaContents;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestNode;
-import io.braid.broker.node.ThreeNodes;
 import io.braid.cli.CommandLineRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.assertj.core.api.Assertions;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("try") // the cluster is closed by try, but used through its field
 @Timeout(180)
 class ShardMovesTest {
+    private static final ConditionFactory POLL =
+            await().pollInSameThread().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(3));
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 6;
 
@@ -59,9 +64,8 @@ class ShardMovesTest {
 
     /** The check covers all shards of a pool and the controller quorum, so it can pass later than a topic is in sync. */
     private void awaitRestartable(int broker) {
-        ThreeNodes.await("broker " + broker + " cannot be restarted", () -> braid(
-                        "brokers", "restart-check", Integer.toString(broker))
-                .out()
+        POLL.untilAsserted(() -> assertThat(braid("brokers", "restart-check", Integer.toString(broker))
+                        .out())
                 .contains("may be stopped"));
     }
 
@@ -87,9 +91,7 @@ class ShardMovesTest {
                 cluster.await(
                         TOPIC, p -> p.isr().size() == 2 && ids(p.replicas()).equals(Set.of(1, 2)));
                 records.awaitAcks(records.acks() + 500);
-                while (!onDisk(3).isEmpty()) {
-                    Thread.sleep(10);
-                }
+                POLL.until(() -> onDisk(3).isEmpty());
                 assertThat(done("brokers", "list"))
                         .contains("broker=3 state=running cordoned=true rack=- shards=0 leads=0");
                 assertThat(braid("brokers", "remove", "3").err()).contains("broker 3 is running");
@@ -171,9 +173,7 @@ class ShardMovesTest {
                 records.finish();
                 int from = replicas().iterator().next();
                 done("shards", "move", "0", "--to", "" + (3 - from));
-                while (!done("shards", "list", "--moving").contains("copied-percent=")) {
-                    Thread.sleep(10);
-                }
+                POLL.until(() -> done("shards", "list", "--moving").contains("copied-percent="));
                 done("shards", "throttle", "--rate", "100000000", "--at-once", "2", "--broker", "" + (3 - from));
                 cluster.await(TOPIC, p -> ids(p.replicas()).equals(Set.of(3 - from)) && p.leader() != null);
                 assertThat(done("shards", "throttle", "--json", "--broker", "" + (3 - from)))
@@ -182,10 +182,9 @@ class ShardMovesTest {
             }
             assertThat(done("shards", "elect", "--all", "--unclean")).isEmpty();
             done("shards", "throttle", "--reset");
-            while (!done("shards", "throttle").contains("broker=2 bytes-per-second=unlimited at-once=4")
-                    || done("shards", "throttle").contains("at-once=2")) {
-                Thread.sleep(10);
-            }
+            POLL.untilAsserted(() -> assertThat(done("shards", "throttle"))
+                    .contains("broker=2 bytes-per-second=unlimited at-once=4")
+                    .doesNotContain("at-once=2"));
             assertThat(done("topics", "alter", TOPIC, "--unclean-election", "true"))
                     .contains("unclean election on");
         }
@@ -245,18 +244,14 @@ class ShardMovesTest {
     }
 
     /** The queried broker may learn of a move later than the broker that started it. */
-    private PartitionReassignment awaitMove() throws Exception {
-        while (true) {
-            PartitionReassignment move = cluster.admin()
-                    .listPartitionReassignments()
-                    .reassignments()
-                    .get()
-                    .get(new TopicPartition(TOPIC, 0));
-            if (move != null) {
-                return move;
-            }
-            Thread.sleep(10);
-        }
+    private PartitionReassignment awaitMove() {
+        return POLL.until(
+                () -> cluster.admin()
+                        .listPartitionReassignments()
+                        .reassignments()
+                        .get()
+                        .get(new TopicPartition(TOPIC, 0)),
+                Objects::nonNull);
     }
 
     private Set<Integer> replicas() throws Exception {

@@ -66,7 +66,8 @@ public final class Balancer {
             } else if (balancer.leave(shard, brokerId)) {
                 bound += layout.load(shard).bytes();
             } else {
-                stuck.add("no other broker is available for shard " + shard + " with replicas " + layout.replicas(shard));
+                stuck.add(
+                        "no other broker is available for shard " + shard + " with replicas " + layout.replicas(shard));
             }
         }
         return plan(layout, before, bound, stuck);
