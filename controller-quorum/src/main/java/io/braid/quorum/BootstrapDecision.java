@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.image.ControllerImage;
+import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import java.util.Comparator;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.Wish;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
+import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.RegisterBrokerResponse;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import io.braid.controller.LeaderBalance;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.PoolGrowth;
 import io.braid.image.ClusterImage;
+import io.braid.quorum.message.QuorumInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -9,6 +9,7 @@ import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -6,6 +6,7 @@ import io.braid.image.ControllerImage;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumRequest.Change;
 import io.braid.quorum.message.AlterQuorumResponse;
+import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

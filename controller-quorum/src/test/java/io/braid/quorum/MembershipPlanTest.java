@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
 import io.braid.image.ControllerImage;
+import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.braid.quorum.message.QuorumStatusResponse.Member;
 import io.braid.quorum.message.VendorResponse.Leader;

@@ -9,6 +9,7 @@ import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
+import io.braid.quorum.message.QuorumInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

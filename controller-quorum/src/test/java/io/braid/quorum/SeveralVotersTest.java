@@ -7,6 +7,7 @@ import io.braid.controller.CommandResult;
 import io.braid.image.ControllerImage;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
+import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
 import java.io.IOException;

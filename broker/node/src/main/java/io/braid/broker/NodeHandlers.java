@@ -64,7 +64,7 @@ import io.braid.protocol.page.PageApis;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
-import io.braid.quorum.QuorumInfo;
+import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

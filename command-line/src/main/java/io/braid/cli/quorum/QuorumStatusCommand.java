@@ -4,7 +4,7 @@ import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.json.Json;
-import io.braid.quorum.QuorumInfo;
+import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -5,9 +5,8 @@ import io.braid.image.ControllerImage;
 import io.braid.image.MetadataRecord.ControllersChanged;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
-import io.braid.quorum.QuorumInfo;
-import io.braid.quorum.QuorumInfo.ObserverInfo;
-import io.braid.quorum.QuorumInfo.VoterInfo;
+import io.braid.quorum.message.QuorumInfo.ObserverInfo;
+import io.braid.quorum.message.QuorumInfo.VoterInfo;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -8,7 +8,7 @@ import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.quorum.QuorumInfo;
+import io.braid.quorum.message.QuorumInfo;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.RestartCheckResponse;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.quorum.QuorumInfo;
+import io.braid.quorum.message.QuorumInfo;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -4,7 +4,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import io.braid.quorum.QuorumInfo;
+import io.braid.quorum.message.QuorumInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.braid.quorum;
+package io.braid.quorum.message;
 
 import java.util.List;
 
