@@ -2,8 +2,6 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
-import io.braid.broker.view.ViewReader;
-import io.braid.broker.view.ViewedLog;
 import io.braid.log.read.EpochEnd;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
@@ -42,8 +40,7 @@ final class FetchPartition implements FetchInterest {
     private long sentLastStable = -1;
     private long sentLogStart = -1;
 
-    /** Of a topic that is a view; null for all others. */
-    private ViewReader view;
+    private FetchSource source = PartitionSource.INSTANCE;
 
     private boolean inReadyList;
     private int interestShard = NO_SHARD;
@@ -135,25 +132,23 @@ final class FetchPartition implements FetchInterest {
         aborted = List.of();
     }
 
-    /** Says that the topic is a view, which is read in a way of its own. */
-    void readBy(ViewReader reader) {
-        view = reader;
+    FetchSource source() {
+        return source;
     }
 
-    /** Reads the topic if it is a view, else null. */
-    ViewReader view() {
-        return view;
+    void source(FetchSource current) {
+        source = current;
     }
 
-    /** Whether something of a view was looked at in vain, and there is more: the client is to come again at once. */
-    boolean passesOver() {
-        return view != null && hasDataToRead() && view.isUnfinished();
+    /** Returns whether the source has more entries to scan, so that the client should fetch again immediately. */
+    boolean hasUnscannedEntries() {
+        return hasDataToRead() && source.hasUnscannedEntries();
     }
 
-    /** Gives the client of a view what brings it behind all that is not for it, if it gets nothing else. */
-    void moveOn(ByteBufAllocator alloc) {
-        if (view != null && hasDataToRead() && records.sizeInBytes() == 0) {
-            records = view.moveOn(alloc);
+    /** Advances the client past the entries that the source skipped, if the client receives no records. */
+    void addProgressBatch(ByteBufAllocator allocator) {
+        if (hasDataToRead() && records.sizeInBytes() == 0) {
+            records = source.progressBatch(allocator);
         }
     }
 
@@ -175,12 +170,7 @@ final class FetchPartition implements FetchInterest {
         snapshot = answer;
         committed = wantsCommitted;
         endOffset = answer.endOffset(wantsCommitted);
-        if (view != null) {
-            view.seek(fetchOffset, answer.leaderEpoch());
-        }
-        // Most of what is gone from a shard's log was not for this client, which goes on behind it.
-        boolean goesOn = view != null && fetchOffset >= 0;
-        error = answer.check(goesOn ? Math.max(fetchOffset, answer.logStartOffset()) : fetchOffset);
+        error = source.seek(answer, fetchOffset);
         if (error == Errors.OFFSET_OUT_OF_RANGE && namesEpoch() && fetchOffset >= answer.logStartOffset()) {
             error = Errors.NONE; // the client is to hear where its last epoch ends
         }
@@ -247,31 +237,19 @@ final class FetchPartition implements FetchInterest {
         return endOffset;
     }
 
-    /** Lowers the end offset from the shard's high watermark to the view's, if the topic is a view. May block. */
-    void findEndOfView() throws IOException {
-        if (view != null && hasDataToRead() && snapshot.view().orElseThrow() instanceof ViewedLog log) {
-            endOffset = log.highWatermark(snapshot.highWatermark());
+    /** Lets the source lower the end offset. May block. */
+    void resolveEndOffset() throws IOException {
+        if (hasDataToRead()) {
+            endOffset = source.endOffset(this);
         }
     }
 
-    /** Whether this is a view whose shard has entries after the client's position. */
-    boolean isBehindShard() {
-        return view != null && error == Errors.NONE && fetchOffset < snapshot.highWatermark();
-    }
-
-    /** The high watermark to report. A client may be positioned after a view's last record; its lag must not become negative. */
     long highWatermark() {
-        return view == null
-                ? snapshot.highWatermark()
-                : Math.min(snapshot.highWatermark(), Math.max(endOffset, fetchOffset));
+        return source.highWatermark(this);
     }
 
-    /** First offset that readers of committed transactions may not see. */
     long lastStableOffset() {
-        if (view == null) {
-            return snapshot.lastStableOffset();
-        }
-        return view.isHeld() && hasDataToRead() ? view.stableEnd() : highWatermark();
+        return source.lastStableOffset(this);
     }
 
     /** Whether the client has to be told which of the records are of aborted transactions. */

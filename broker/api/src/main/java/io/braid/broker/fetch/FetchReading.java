@@ -26,8 +26,9 @@ final class FetchReading {
      *
      * @param bytes of records
      * @param full whether there is more than found room; asked only where the bytes are fewer than the client waits for
+     * @param throttled whether nothing was read because the client is over its quota or the memory budget is exhausted
      */
-    record Found(long bytes, boolean full) {}
+    record Found(long bytes, boolean full, boolean throttled) {}
 
     /** Whether all that may be read is in memory, so that no disk is waited for. */
     static boolean allHot(List<FetchPartition> partitions) {
@@ -53,21 +54,21 @@ final class FetchReading {
         partitions.forEach(FetchReading::prepare);
         long bytes = read(partitions, maxBytes, allocator, budget);
         boolean full = bytes == 0
-                ? partitions.stream().anyMatch(FetchPartition::passesOver)
+                ? partitions.stream().anyMatch(FetchPartition::hasUnscannedEntries)
                 : bytes < minBytes && partitions.stream().anyMatch(FetchReading::hasMore);
-        return new Found(bytes, full);
+        return new Found(bytes, full, false);
     }
 
     /** Finds the ends and errors of the partitions for a client that has exceeded its quota. */
     static Found readNothing(List<FetchPartition> partitions) {
         partitions.forEach(FetchReading::prepare);
-        return new Found(0, partitions.stream().anyMatch(FetchPartition::hasDataToRead));
+        return new Found(0, partitions.stream().anyMatch(FetchPartition::hasDataToRead), true);
     }
 
     private static void prepare(FetchPartition p) {
         try {
             p.compareEpochs();
-            p.findEndOfView();
+            p.resolveEndOffset();
         } catch (SegmentGoneException e) {
             p.fail(Errors.OFFSET_NOT_AVAILABLE); // retention was faster; the client asks again
         } catch (IOException e) {

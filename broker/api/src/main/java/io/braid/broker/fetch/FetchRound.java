@@ -2,9 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.ReadQuota;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.view.ViewReader;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.netty.util.concurrent.EventExecutor;
@@ -22,22 +20,34 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One fetch from its arrival to its answer: look at the partitions in their shards, read, and answer or wait.
+ * One fetch from its arrival to its response. Each pass takes snapshots of the partitions in their shards, reads from their
+ * {@link FetchSource}s, and then responds or waits.
  *
- * <p>The steps run on the connection's event loop, one at a time; in between, shard threads fill in what they know (the
- * event loop does for those that are idle) and a reader thread may read. A round that waits is woken by the session when enough new bytes were signalled, or by its
- * deadline, and then looks again.
+ * <p>The steps run on the connection's event loop, one at a time. Between two steps, shard threads take the snapshots and a
+ * reader thread may read from disk. A waiting round starts another pass when the session has been signaled enough new bytes,
+ * or at its deadline.
  */
 final class FetchRound {
-    /** Gets the partitions of the answer, with their records, once. */
-    interface Answer {
-        void answer(List<FetchPartition> partitions);
+    /** Receives the partitions of the response with their records, at most once. */
+    interface Responder {
+        void respond(List<FetchPartition> partitions);
     }
 
-    /** Between looks at a view that find nothing. */
+    private enum State {
+        /** A pass is in flight. It ends in {@link FetchRound#conclude}, so nothing else may start one. */
+        READING,
+        /** The client knows a newer leader epoch than this broker. The pass restarts when the metadata arrives or times out. */
+        AWAITING_METADATA,
+        /** The last pass found too few bytes. No records are held, and the deadline timer is running. */
+        AWAITING_DATA,
+        /** The response was sent or the connection was closed. This state is final. */
+        DONE
+    }
+
+    /** The pause after a pass in which a source filtered out everything. */
     private static final int PAUSE_MS = 2;
 
-    /** So many the event loop looks at itself, where the threads of their shards are idle. */
+    /** The event loop itself takes the snapshots of up to this many partitions if their shard threads are idle. */
     private static final int FEW_PARTITIONS = 128;
 
     private final FetchService service;
@@ -45,25 +55,27 @@ final class FetchRound {
     private final EventExecutor eventLoop;
     private final FetchTerms terms;
     private final ReadQuota quota;
-    private final long deadlineNs;
-    private final Answer answer;
-
-    private List<FetchPartition> candidates = List.of();
-    /** Of the image by which the candidates were located. */
-    private long seenVersion;
+    private final Responder responder;
 
     /** The partitions that were unknown or denied when the request arrived. As in Kafka, their errors do not end the wait. */
     private final Set<FetchPartition> rejected = new HashSet<>();
 
+    private State state = State.READING;
+    private int passes;
+    private long deadlineNs;
+    private List<FetchPartition> candidates = List.of();
+
+    /** The version of the metadata image in which the candidates were located. */
+    private long seenVersion;
+
+    /** Whether passes register the partitions with their shards, which then signal new data. */
     private boolean interested;
-    private boolean abandoned;
+
+    /** A round waits for newer metadata at most once. */
     private boolean waitedForImage;
-    private boolean looking;
-    private int looks;
-    private boolean overdue;
-    private boolean overQuota; // or out of memory for records, at the latest read
+
+    /** Fires at the deadline; null unless the round has started to wait for data. */
     private Future<?> timer;
-    private boolean waits;
 
     FetchRound(
             FetchService service,
@@ -71,35 +83,32 @@ final class FetchRound {
             EventExecutor eventLoop,
             FetchTerms terms,
             ReadQuota quota,
-            Answer answer) {
+            Responder responder) {
         this.service = service;
         this.session = session;
         this.eventLoop = eventLoop;
         this.terms = terms;
         this.quota = quota;
         this.deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(terms.maxWaitMs());
-        this.answer = answer;
+        this.responder = responder;
         this.interested = terms.keepsInterests();
     }
 
     void start() {
-        look();
+        pass();
     }
 
-    /** The connection is gone: nothing is answered any more. Event loop. */
+    /** Ends the round without a response because the connection was closed. */
     void abandon() {
-        abandoned = true;
-        stopWaiting();
+        end();
     }
 
-    // ---- looking
-
-    private void look() {
-        if (abandoned) {
+    private void pass() {
+        if (state == State.DONE) {
             return;
         }
-        looking = true;
-        looks++;
+        state = State.READING;
+        passes++;
         candidates = terms.answersAll() ? all() : session.takeReady();
         ClusterImage image = service.image();
         seenVersion = image.version();
@@ -107,11 +116,11 @@ final class FetchRound {
         for (FetchPartition p : candidates) {
             locate(p, image);
             if (p.error() == Errors.NONE) {
-                if (p.view() == null) {
+                if (p.source().supportsFollowerReads()) {
                     p.prefer(service.selector().select(image, p.shardId(), terms.rack(), terms.listener()));
                 }
                 byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>()).add(p);
-            } else if (looks == 1) {
+            } else if (passes == 1) {
                 rejected.add(p);
             }
         }
@@ -125,8 +134,10 @@ final class FetchRound {
         }
         AtomicInteger left = new AtomicInteger(byShard.size());
         boolean register = interested;
-        boolean few = candidates.size() <= FEW_PARTITIONS && candidates.stream().allMatch(p -> p.view() == null);
-        Runnable onLooked = () -> {
+        boolean few = candidates.size() <= FEW_PARTITIONS
+                && candidates.stream().allMatch(p -> p.source().hasCheapSnapshot());
+        boolean followerRead = !terms.rack().isEmpty();
+        Runnable onSnapshots = () -> {
             if (left.decrementAndGet() == 0) {
                 eventLoop.execute(this::evaluate);
             }
@@ -135,13 +146,13 @@ final class FetchRound {
             Shards.ShardLook look = (snapshots, removal) -> {
                 for (FetchPartition p : partitions) {
                     p.armSignal();
-                    p.found(snapshot(snapshots, p, register), terms.committed());
+                    p.found(p.source().snapshot(snapshots, p, followerRead, register ? p : null), terms.committed());
                 }
             };
             if (few) {
-                service.shards().glance(shard, look, onLooked);
+                service.shards().glance(shard, look, onSnapshots);
             } else {
-                service.shards().look(shard, look, onLooked);
+                service.shards().look(shard, look, onSnapshots);
             }
         });
         if (register) {
@@ -149,27 +160,15 @@ final class FetchRound {
         }
     }
 
-    /** A consumer that names its rack may be here because the leader sent it (KIP-392). */
-    private PartitionSnapshot snapshot(Shards.Snapshots snapshots, FetchPartition p, boolean register) {
-        FetchPartition interest = register ? p : null;
-        if (p.view() != null) {
-            return snapshots.whole(p.topicId(), p.currentLeaderEpoch(), p.fetchOffset(), p.view()::at, interest);
-        }
-        int partition = p.key().partition();
-        return terms.rack().isEmpty()
-                ? snapshots.of(p.topicId(), partition, p.currentLeaderEpoch(), interest)
-                : snapshots.readable(p.topicId(), partition, p.currentLeaderEpoch(), interest);
-    }
-
-    /** The client knows of a newer leader than we do: the news is on its way to us too. */
     private void awaitImage() {
+        state = State.AWAITING_METADATA;
         waitedForImage = true;
         List<FetchPartition> ahead = candidates;
         var unused = service.metadata()
                 .awaitImage(newer -> ahead.stream().noneMatch(p -> isAhead(p, newer)), LeaderEpochs.MAX_WAIT_MS)
                 .thenRun(() -> eventLoop.execute(() -> {
                     ahead.forEach(session::markReady);
-                    look();
+                    pass();
                 }));
     }
 
@@ -197,24 +196,13 @@ final class FetchRound {
                 && !terms.mayReadPrefix().test(topic.get().viewOf())) {
             p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
         } else {
-            p.readBy(reader(p, topic.get()));
+            p.source(FetchSource.of(topic.get(), terms.committed(), p.source(), service));
             p.locate(topic.get().id(), topic.get().shardOf(key.partition()), Errors.NONE);
         }
     }
 
-    private ViewReader reader(FetchPartition p, TopicImage topic) {
-        if (!topic.isView()) {
-            return null;
-        }
-        return p.view() != null && p.view().reads(topic, terms.committed())
-                ? p.view()
-                : new ViewReader(service.shards(), service::image, service.names(), topic, terms.committed());
-    }
-
-    // ---- reading
-
     private void evaluate() {
-        if (abandoned) {
+        if (state == State.DONE) {
             return;
         }
         for (FetchPartition p : candidates) {
@@ -236,8 +224,7 @@ final class FetchRound {
     private FetchReading.Found read(List<FetchPartition> partitions) {
         // The quota is checked and charged here and not on arrival, because many fetches may wait for the same records.
         int allowedBytes = quota.allowedBytes();
-        overQuota = allowedBytes == 0 || service.budget().excludesConnection();
-        if (overQuota) {
+        if (allowedBytes == 0 || service.budget().excludesConnection()) {
             return FetchReading.readNothing(partitions);
         }
         int maxBytes = Math.min(terms.maxBytes(), allowedBytes);
@@ -248,15 +235,14 @@ final class FetchRound {
     }
 
     private void conclude(FetchReading.Found found) {
-        looking = false;
-        if (abandoned) {
+        if (state == State.DONE) {
             releaseRecords(found);
             return;
         }
-        boolean mustAnswer =
+        boolean mustRespond =
                 found.full() || allRejected() || candidates.stream().anyMatch(this::endsWait);
-        if (mustAnswer || found.bytes() >= terms.minBytes() || overdue || System.nanoTime() - deadlineNs >= 0) {
-            finish();
+        if (mustRespond || found.bytes() >= terms.minBytes() || System.nanoTime() - deadlineNs >= 0) {
+            respond(found);
         } else {
             releaseRecords(found);
             candidates.forEach(p -> {
@@ -279,21 +265,21 @@ final class FetchRound {
         return p.shardId() != FetchPartition.NO_SHARD || !rejected.contains(p);
     }
 
-    private void finish() {
-        stopWaiting();
+    private void respond(FetchReading.Found found) {
+        end();
         if (!terms.keepsInterests() && interested) {
-            removeInterests(session.partitions());
+            removeInterests(service, session.partitions());
         }
         List<FetchPartition> named = new ArrayList<>();
         for (FetchPartition p : candidates) {
-            if (!overQuota) {
-                p.moveOn(service.allocator());
+            if (!found.throttled()) {
+                p.addProgressBatch(service.allocator());
             }
             boolean read = p.records().sizeInBytes() > 0;
             if (terms.answersAll() || read || p.hasNews()) {
                 named.add(p);
             }
-            // What found no room comes first in the next round ...
+            // Partitions that did not fit come first in the next round.
             if (!read
                     && (p.hasDataToRead()
                             || p.error() != Errors.NONE
@@ -302,83 +288,78 @@ final class FetchRound {
             }
         }
         for (FetchPartition p : candidates) {
-            // ... and what was read comes last; the client may even want the same batches again.
+            // Partitions that were read come last. They stay ready because the client may fetch the same batches again.
             if (p.records().sizeInBytes() > 0) {
                 session.markReady(p);
             }
         }
-        answer.answer(named);
+        responder.respond(named);
     }
-
-    // ---- waiting
 
     private void await(long bytes) {
         if (!interested) {
-            interested = true; // look once more, now with the shards' promise to tell of what comes
+            interested = true; // register with the shards in one more pass, so that no append is missed
             candidates.forEach(session::markReady);
-            look();
+            pass();
             return;
         }
-        if (lost(service.image())) {
+        if (missedDeletion(service.image())) {
             candidates.forEach(session::markReady);
-            look();
+            pass();
             return;
         }
-        if (!waits) {
-            waits = true;
+        state = State.AWAITING_DATA;
+        if (timer == null) {
             service.waiting().incrementAndGet();
             long leftNs = Math.max(0, deadlineNs - System.nanoTime());
             timer = eventLoop.schedule(this::expire, leftNs, TimeUnit.NANOSECONDS);
         }
-        if (candidates.stream().anyMatch(FetchPartition::isBehindShard)) {
+        if (candidates.stream().anyMatch(p -> p.source().hasEntriesToFilter(p))) {
             awaitAfterPause(bytes);
         } else {
-            session.await(bytes, this::look);
+            session.await(bytes, this::pass);
         }
     }
 
-    /** What was committed is not what a view shows: much more of that may come, and need not wake us each time. */
+    /** Pauses before waiting, so that a stream of entries that the source filters out does not start a pass for each one. */
     private void awaitAfterPause(long bytes) {
-        int before = looks;
+        int before = passes;
         var unused = eventLoop.schedule(
                 () -> {
-                    if (waits && !looking && looks == before) {
-                        session.await(bytes, this::look);
+                    if (state == State.AWAITING_DATA && passes == before) {
+                        session.await(bytes, this::pass);
                     }
                 },
                 PAUSE_MS,
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Whether a topic was deleted before its shards knew of us, so that they do not tell. */
-    private boolean lost(ClusterImage image) {
+    /** Returns whether a topic was deleted before this round registered with its shard, so that no signal will come. */
+    private boolean missedDeletion(ClusterImage image) {
         return image.version() != seenVersion
                 && candidates.stream().anyMatch(p -> image.topic(p.topicId()).isEmpty());
     }
 
-    /** The wait is over. A look that is under way then answers with what it finds. */
+    /** Moves the deadline to now. A pass that is in flight then responds with whatever it finds. */
     void expire() {
-        overdue = true;
-        if (!abandoned && waits && !looking) {
+        deadlineNs = System.nanoTime();
+        if (state == State.AWAITING_DATA) {
             session.stopWaiting();
-            look();
+            pass();
         }
     }
 
-    private void stopWaiting() {
+    private void end() {
+        state = State.DONE;
         session.stopWaiting();
-        if (waits) {
-            waits = false;
+        if (timer != null) {
             service.waiting().decrementAndGet();
             timer.cancel(false);
+            timer = null;
         }
     }
 
-    /** Makes shards forget fetchers; used when a session or a single request ends. */
-    void removeInterests(Iterable<FetchPartition> partitions) {
-        removeInterests(service, partitions);
-    }
-
+    /** Unregisters the partitions from their shards when a session or a sessionless fetch ends. */
     static void removeInterests(FetchService service, Iterable<FetchPartition> partitions) {
         Map<Integer, List<FetchPartition>> byShard = new LinkedHashMap<>();
         for (FetchPartition p : partitions) {
@@ -388,10 +369,10 @@ final class FetchRound {
                 p.interestShard(FetchPartition.NO_SHARD);
             }
         }
-        byShard.forEach((shard, gone) -> service.shards()
+        byShard.forEach((shard, removed) -> service.shards()
                 .look(
                         shard,
-                        (snapshots, removal) -> gone.forEach(
+                        (snapshots, removal) -> removed.forEach(
                                 p -> removal.remove(p.topicId(), p.key().partition(), p)),
                         () -> {}));
     }

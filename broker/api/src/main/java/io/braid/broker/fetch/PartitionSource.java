@@ -1,0 +1,67 @@
+package io.braid.broker.fetch;
+
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.replica.FetchInterest;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.ByteBufAllocator;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads a partition of an ordinary topic. The shard's snapshot has all the state, so one instance serves all fetches. */
+enum PartitionSource implements FetchSource {
+    INSTANCE;
+
+    @Override
+    public boolean supportsFollowerReads() {
+        return true;
+    }
+
+    @Override
+    public boolean hasCheapSnapshot() {
+        return true;
+    }
+
+    @Override
+    public PartitionSnapshot snapshot(
+            Shards.Snapshots shard, FetchPartition p, boolean followerRead, FetchInterest interest) {
+        int partition = p.key().partition();
+        return followerRead
+                ? shard.readable(p.topicId(), partition, p.currentLeaderEpoch(), interest)
+                : shard.of(p.topicId(), partition, p.currentLeaderEpoch(), interest);
+    }
+
+    @Override
+    public Errors seek(PartitionSnapshot snapshot, long fetchOffset) {
+        return snapshot.check(fetchOffset);
+    }
+
+    @Override
+    public long endOffset(FetchPartition p) {
+        return p.endOffset();
+    }
+
+    @Override
+    public long highWatermark(FetchPartition p) {
+        return p.snapshot().highWatermark();
+    }
+
+    @Override
+    public long lastStableOffset(FetchPartition p) {
+        return p.snapshot().lastStableOffset();
+    }
+
+    @Override
+    public boolean hasUnscannedEntries() {
+        return false;
+    }
+
+    @Override
+    public boolean hasEntriesToFilter(FetchPartition p) {
+        return false;
+    }
+
+    @Override
+    public FetchedRecords progressBatch(ByteBufAllocator allocator) {
+        return FetchedRecords.EMPTY;
+    }
+}

@@ -1,0 +1,71 @@
+package io.braid.broker.fetch;
+
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.replica.FetchInterest;
+import io.braid.broker.view.ViewReader;
+import io.braid.broker.view.ViewedLog;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads a partition of a view: the entries of one shard whose topics match the view's prefix. Offsets are LSNs. */
+record ViewSource(ViewReader reader) implements FetchSource {
+    @Override
+    public boolean supportsFollowerReads() {
+        return false;
+    }
+
+    @Override
+    public boolean hasCheapSnapshot() {
+        return false;
+    }
+
+    @Override
+    public PartitionSnapshot snapshot(
+            Shards.Snapshots shard, FetchPartition p, boolean followerRead, FetchInterest interest) {
+        return shard.whole(p.topicId(), p.currentLeaderEpoch(), p.fetchOffset(), reader::at, interest);
+    }
+
+    /** Continues at the log start offset if the fetch offset is below it, because most deleted entries were not in the view. */
+    @Override
+    public Errors seek(PartitionSnapshot snapshot, long fetchOffset) {
+        reader.seek(fetchOffset, snapshot.leaderEpoch());
+        return snapshot.check(fetchOffset >= 0 ? Math.max(fetchOffset, snapshot.logStartOffset()) : fetchOffset);
+    }
+
+    /** Lowers the end offset from the shard's high watermark to the view's. */
+    @Override
+    public long endOffset(FetchPartition p) throws IOException {
+        return p.snapshot().view().orElseThrow() instanceof ViewedLog log
+                ? log.highWatermark(p.snapshot().highWatermark())
+                : p.endOffset();
+    }
+
+    /** A client may be positioned after the view's last record, and its lag must not become negative. */
+    @Override
+    public long highWatermark(FetchPartition p) {
+        return Math.min(p.snapshot().highWatermark(), Math.max(p.endOffset(), p.fetchOffset()));
+    }
+
+    @Override
+    public long lastStableOffset(FetchPartition p) {
+        return reader.isHeld() && p.hasDataToRead() ? reader.stableEnd() : highWatermark(p);
+    }
+
+    @Override
+    public boolean hasUnscannedEntries() {
+        return reader.isUnfinished();
+    }
+
+    @Override
+    public boolean hasEntriesToFilter(FetchPartition p) {
+        return p.error() == Errors.NONE && p.fetchOffset() < p.snapshot().highWatermark();
+    }
+
+    @Override
+    public FetchedRecords progressBatch(ByteBufAllocator allocator) {
+        return reader.moveOn(allocator);
+    }
+}
