@@ -234,7 +234,7 @@ public final class BraidNode implements AutoCloseable {
             metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
         }
         if (config.node().isBroker()) {
-            broker = opened(Uninterrupted.call(() -> BrokerRole.prepare(
+            broker = opened(Uninterrupted.call(() -> new BrokerRole(
                     config,
                     state,
                     security,

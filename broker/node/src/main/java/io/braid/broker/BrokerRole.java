@@ -1,11 +1,9 @@
 package io.braid.broker;
 
-import io.braid.broker.audit.AuditedAuthorizer;
 import io.braid.broker.authentication.DecoyCredentials;
 import io.braid.broker.cleaner.CleanerConfig;
 import io.braid.broker.cleaner.CompactedTopics;
 import io.braid.broker.cleaner.LogCleaner;
-import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
@@ -13,18 +11,10 @@ import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.empty.EmptyTopics;
-import io.braid.broker.gateway.Gateway;
-import io.braid.broker.gateway.RemoteClients;
-import io.braid.broker.handler.GatewayView;
-import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.http.api.HttpApi;
-import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
-import io.braid.broker.metrics.TrafficHistory;
-import io.braid.broker.peer.ReplicationApis;
-import io.braid.broker.quota.QuotaLevel;
-import io.braid.broker.quota.StoredLimits;
+import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.shard.InSyncChangeBatches;
@@ -35,15 +25,9 @@ import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.Endpoint;
 import io.braid.image.ShardImage;
-import io.braid.image.TopicImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
-import io.braid.protocol.network.InFlightBytes;
-import io.braid.protocol.network.LargeFrames;
-import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.ReservedPort;
-import io.braid.protocol.network.ServerConfig;
-import io.braid.protocol.network.SharedBudget;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
@@ -60,11 +44,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -75,7 +56,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The broker in this process: shards, client listeners, and the session with the controllers.
  *
- * <p>Made in three steps: {@link #prepare} opens the directories and begins to recover; {@link #register} begins to register;
+ * <p>Made in three steps: the constructor opens the directories and begins to recover; {@link #register} begins to register;
  * {@link #serve} waits for both, listens to clients, takes leadership and lets their requests in. Owned by the thread that
  * starts and stops the node.
  */
@@ -96,46 +77,38 @@ final class BrokerRole implements AutoCloseable {
 
     private static final long CUT_OFF_INTERVAL_MS = 500;
     private static final long SPACE_INTERVAL_MS = 1000;
-    private static final long STATE_INTERVAL_MS = 1000;
-    private static final long TOTALS_INTERVAL_MS = 5000;
-    private static final long CENSUS_INTERVAL_MS = 10_000;
-    private static final long TRAFFIC_INTERVAL_MS = 10_000;
 
     private final NodeConfig config;
     private final NodeSecurity security;
-    private final DirectMemory memory;
     private final LogDirectories directories;
     private final Shards shards;
     private final ImageFollower follower;
     private final SessionMetadata metadata;
     private final SessionMembership membership = new SessionMembership();
     private final ReplicationRole replication;
-    private final StartGate gate = new StartGate();
-    private final InFlightBytes inFlight;
-    private final Set<String> gateways;
     private final TopicSettingsCache topicSettings;
     private final PeerConnections peers;
     private final EmptyTopics emptyTopics;
     private final NodeHandlers handlers;
     private final List<ReservedPort> ports;
-    private final List<ProtocolServer> servers = new ArrayList<>();
     private final EventLoopGroup group;
     private final NodeMetrics metrics;
-    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(runnable -> {
-        Thread thread = new Thread(runnable, "braid-timers");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final TimerThread timers = new TimerThread();
     private final CompletableFuture<Void> recovered;
     private final AtomicReference<QuorumNode.FatalListener> fatal = new AtomicReference<>((reason, cause) -> {});
     private final LogCleaner cleaner;
-    private final ClientConnections connections;
-    private Optional<Gateway> gateway = Optional.empty();
+    private final ClientListeners listeners;
     private Optional<HttpApi> http = Optional.empty();
     private CompletableFuture<Void> rehearsed = CompletableFuture.completedFuture(null);
     private BrokerSession session;
 
-    private BrokerRole(
+    /**
+     * Opens the shards' logs and starts to recover them in the background.
+     *
+     * @param usable the entries of {@code log.dirs} that could be opened
+     * @param ports the reserved ports of {@code listeners}
+     */
+    BrokerRole(
             NodeConfig config,
             StateMemory state,
             NodeSecurity security,
@@ -148,7 +121,7 @@ final class BrokerRole implements AutoCloseable {
             throws IOException {
         this.config = config;
         this.security = security;
-        this.memory = DirectMemory.of(config);
+        DirectMemory memory = DirectMemory.of(config);
         memory.log(config.values());
         this.ports = ports;
         this.group = group;
@@ -177,35 +150,23 @@ final class BrokerRole implements AutoCloseable {
                 metrics.cleaner());
         this.peers = new PeerConnections(membership, group, security.cluster().options());
         this.handlers = new NodeHandlers(config, metadata, shards, logs, topicSettings, metrics, quorum, memory, peers);
-        this.inFlight = new InFlightBytes(memory.requestBytes());
-        this.gateways = GatewayView.of(config).listeners();
-        this.connections = new ClientConnections(config.values(), handlers.background());
-        connections.quota().admit(handlers.quotas()::admits);
+        this.listeners = new ClientListeners(config, metadata, handlers, metrics, memory);
         this.emptyTopics = new EmptyTopics(
                 config.node().nodeId(),
                 metadata,
                 shards,
                 peers,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        this.replication = ReplicationRole.bind(
-                config,
-                security.cluster(),
-                shards,
-                membership,
-                context -> {
-                    switch (context.apiKey()) {
-                        case ReplicationApis.EMPTY_TOPICS -> emptyTopics.handle(context);
-                        case ReplicationApis.STORED_BYTES -> handlers.stored().handle(context);
-                        default -> handlers.transactions().peerHandler().handle(context);
-                    }
-                },
-                new RemoteClients(
-                        config.node().nodeId(), metadata, handlers.table(), gate, inFlight, handlers::endFetchWait),
-                group,
-                metrics.requests(),
-                memory);
+        PeerHandlers peerHandlers = new PeerHandlers();
+        listeners.addTo(peerHandlers);
+        emptyTopics.addTo(peerHandlers);
+        handlers.stored().addTo(peerHandlers);
+        handlers.transactions().addTo(peerHandlers);
+        this.replication = new ReplicationRole(
+                config, security.cluster(), shards, membership, peerHandlers, group, metrics.requests(), memory);
+        handlers.groups().measureBy(highWatermarks());
         shards.onFollowing(replication.followed());
-        LiveSettings settings = new LiveSettings(config, logs, cleaner, handlers, connections);
+        LiveSettings settings = new LiveSettings(config, logs, cleaner, handlers, listeners.connections());
         this.follower = new ImageFollower(
                 shards,
                 image -> {
@@ -217,7 +178,7 @@ final class BrokerRole implements AutoCloseable {
                     handlers.transactions().apply(image);
                     handlers.quotas().onImage(image, changes);
                 });
-        gauges(metrics);
+        new BrokerMetrics(config, metrics, metadata, shards, handlers).schedule(timers);
         this.recovered = CompletableFuture.runAsync(
                 () -> {
                     try {
@@ -229,52 +190,12 @@ final class BrokerRole implements AutoCloseable {
                 runnable -> new Thread(runnable, "braid-recovery").start());
         ShardTotals totals = new ShardTotals(shards);
         totals.bind(metrics.gauges());
-        shards.partitionBudget().limitTo(state.limit(StateMemory.Kind.PARTITIONS));
-        every(STATE_INTERVAL_MS, () -> shareStateMemory(state, totals));
-        every(SPACE_INTERVAL_MS, this::pollDirectories);
-        every(TOTALS_INTERVAL_MS, totals::refresh);
-        every(TOTALS_INTERVAL_MS, () -> handlers.transactions().measure(System.currentTimeMillis()));
-        every(TOTALS_INTERVAL_MS, replication::expire);
-        every(AuditedAuthorizer.INTERVAL_MS, handlers.refusals()::tellRepetitions);
-        handlers.groups().measureBy(highWatermarks());
-        every(TRAFFIC_INTERVAL_MS, new TrafficShown());
-        every(TrafficHistory.STEP_MS, () -> metrics.history().sample(System.currentTimeMillis()));
-        every(CENSUS_INTERVAL_MS, () -> {
-            var unused = handlers.groups().census().thenAccept(metrics.groups()::onCensus);
-        });
-    }
-
-    /** Reports what each kind of state uses, and applies the limits that follow from that. */
-    private void shareStateMemory(StateMemory state, ShardTotals totals) {
-        SharedBudget sessions = handlers.clients().sessionHeap();
-        state.report(StateMemory.Kind.METADATA, metadata.image().footprint());
-        state.report(StateMemory.Kind.PARTITIONS, shards.partitionBudget().usedBytes());
-        state.report(StateMemory.Kind.PRODUCERS, totals.producerBytes());
-        state.report(StateMemory.Kind.COORDINATORS, handlers.coordinatorMemory().usedBytes());
-        state.report(StateMemory.Kind.FETCH_SESSIONS, sessions.used());
-        shards.partitionBudget().limitTo(state.limit(StateMemory.Kind.PARTITIONS));
-        handlers.coordinatorMemory().limitTo(state.limit(StateMemory.Kind.COORDINATORS));
-        sessions.limitTo(state.limit(StateMemory.Kind.FETCH_SESSIONS));
-    }
-
-    /**
-     * Opens the shards' logs and begins to recover them in the background.
-     *
-     * @param directories those of {@code log.dirs} that could be opened
-     * @param ports of {@code listeners}
-     */
-    static BrokerRole prepare(
-            NodeConfig config,
-            StateMemory state,
-            NodeSecurity security,
-            Map<Path, LogDirectory> directories,
-            LogConfig logConfig,
-            List<ReservedPort> ports,
-            EventLoopGroup group,
-            NodeMetrics metrics,
-            NodeHandlers.Quorum quorum)
-            throws IOException {
-        return new BrokerRole(config, state, security, directories, logConfig, ports, group, metrics, quorum);
+        totals.schedule(timers);
+        new StateMemoryShares(state, metadata, shards, totals, handlers).schedule(timers);
+        handlers.transactions().schedule(timers);
+        handlers.refusals().schedule(timers);
+        replication.schedule(timers);
+        timers.every(SPACE_INTERVAL_MS, this::pollDirectories);
     }
 
     /**
@@ -318,36 +239,15 @@ final class BrokerRole implements AutoCloseable {
         replication.open();
         makeFirstUsers();
         storeDecoySecret();
-        listen(); // before others can name this broker as a leader: a client that comes at once waits for a moment, and
-        // is not refused
+        // Bind before others can name this broker as a leader, so that an early client waits briefly instead of failing
+        // to connect.
+        listeners.bind(ports, security, group);
         await(session.unfence(), "take leadership");
         follower.drain();
         // Images between begin() and now are applied; a leader named by the newest one is ready.
         follower.begin(session.image());
-        long interval = config.log().retentionCheckIntervalMs();
-        every(interval, () -> shards.retain(new TopicRetention(session.image(), topicSettings)));
-        cleaner.start();
-        every(StoredLimits.POLL_MS, handlers.stored()::poll);
-        if (config.topics().deleteEnabled()) {
-            every(EmptyTopics.POLL_MS, emptyTopics::poll); // without it, none is found empty for long enough
-        }
-        if (config.quorum().balanceIntervalMs() > 0) {
-            every(
-                    PreferredLeaderHandover.INTERVAL_MS,
-                    new PreferredLeaderHandover(
-                            config.node().nodeId(),
-                            config.quorum().balanceIntervalMs(),
-                            metadata,
-                            shards,
-                            System::nanoTime));
-        }
-        Duration silence = Duration.ofMillis(config.quorum().sessionTimeoutMs());
-        every(CUT_OFF_INTERVAL_MS, () -> {
-            if (!session.isHeardWithin(silence)) {
-                shards.onCutOff();
-            }
-        });
-        gate.open(handlers.entrance());
+        startServingTasks();
+        listeners.open();
         // A client needs a moment to learn where to write; by then the log can be written to without delay.
         rehearsed = CompletableFuture.runAsync(
                 directories::rehearseAppend, runnable -> new Thread(runnable, "braid-rehearsal").start());
@@ -368,14 +268,14 @@ final class BrokerRole implements AutoCloseable {
 
     /** What is below {@code /v1} on the HTTP listener; to be called when the broker serves. */
     HttpService http() {
-        HttpApi opened = HttpInterface.open(config, metadata, handlers, metrics.history(), gateway.orElseThrow());
+        HttpApi opened = HttpInterface.open(config, metadata, handlers, metrics.history(), listeners.gateway());
         http = Optional.of(opened);
         return opened;
     }
 
     /** Where clients connect, one for each listener in the order of the configuration. */
     List<InetSocketAddress> addresses() {
-        return servers.stream().map(ProtocolServer::localAddress).toList();
+        return listeners.addresses();
     }
 
     /** Where other brokers connect. */
@@ -400,12 +300,11 @@ final class BrokerRole implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
-        timers.shutdown(); // an interrupt would fail a log directory whose reserve file is being written
+        timers.close();
         emptyTopics.close();
         handlers.stopWatches();
         http.ifPresent(HttpApi::close);
-        servers.forEach(ProtocolServer::close);
-        gateway.ifPresent(Gateway::close);
+        listeners.close();
         follower.close();
         replication.close();
         handlers.groups().close();
@@ -432,7 +331,28 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    // ---- helpers
+    /** Starts the background work that needs a registered broker with current metadata. */
+    private void startServingTasks() {
+        timers.every(
+                config.log().retentionCheckIntervalMs(),
+                () -> shards.retain(new TopicRetention(session.image(), topicSettings)));
+        cleaner.start();
+        handlers.stored().schedule(timers);
+        if (config.topics().deleteEnabled()) {
+            emptyTopics.schedule(timers);
+        }
+        long balanceIntervalMs = config.quorum().balanceIntervalMs();
+        if (balanceIntervalMs > 0) {
+            new PreferredLeaderHandover(config.node().nodeId(), balanceIntervalMs, metadata, shards, System::nanoTime)
+                    .schedule(timers);
+        }
+        Duration sessionTimeout = Duration.ofMillis(config.quorum().sessionTimeoutMs());
+        timers.every(CUT_OFF_INTERVAL_MS, () -> {
+            if (!session.isHeardWithin(sessionTimeout)) {
+                shards.onCutOff();
+            }
+        });
+    }
 
     /** Shards that this broker leads and another one could lead. */
     private List<Integer> ledWithOthers() {
@@ -473,62 +393,6 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    private void listen() throws IOException {
-        HandlerTable table = handlers.table();
-        NodeConfig.Network network = config.network();
-        gateway = Optional.of(gateway());
-        for (int i = 0; i < ports.size(); i++) {
-            Listener listener = config.listeners().clients().get(i);
-            ReservedPort port = ports.get(i);
-            ServerConfig defaults =
-                    ServerConfig.of(listener.name(), listener.address().host(), port.port());
-            ServerConfig server = defaults.withMaxFrameBytes(
-                            network.maxRequestBytes(),
-                            Math.min(network.maxRequestBytes(), defaults.maxPlainFrameBytes()))
-                    .withConnections(connections.quota())
-                    .withTimeouts(
-                            network.maxIdleMs() < 0 ? Duration.ofDays(36_500) : Duration.ofMillis(network.maxIdleMs()),
-                            defaults.frameTimeout())
-                    .withInFlight(
-                            defaults.maxInFlightRequests(),
-                            Math.max(defaults.maxInFlightBytes(), network.maxRequestBytes()),
-                            (int) Math.min(Integer.MAX_VALUE, network.maxConnectionResponseBytes()),
-                            inFlight)
-                    .withSecurity(security.clients().get(i))
-                    .withBudgets(handlers.clients().connections());
-            Optional<Gateway> passes = gateway.filter(any -> gateways.contains(listener.name()));
-            ProtocolServer bound = port.handOver(() -> ProtocolServer.bind(
-                    server,
-                    passes.map(Gateway::catalog).orElse(table.catalog()),
-                    group,
-                    passes.map(handlers.responses()::before).orElse(gate),
-                    metrics.requests()));
-            servers.add(bound);
-            if (server.security().tls().isPresent()) {
-                metrics.gauges().bind(NodeGauges.Depth.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
-            }
-        }
-        metrics.gauges().bind(NodeGauges.Level.REQUEST_BYTES_HELD, inFlight::usedBytes);
-    }
-
-    /** For the listeners that are gateways, and for HTTP. */
-    private Gateway gateway() {
-        Gateway made = new Gateway(
-                config.node().nodeId(),
-                metadata,
-                handlers.table(),
-                gate,
-                handlers::endFetchWait,
-                security.cluster().options().withMemory(new LargeFrames(memory.fetchBytes())),
-                new Gateway.Settings(
-                        config.values().get(GatewayKeys.HOLD_MS),
-                        config.values().get(GatewayKeys.HOLD_MAX_BYTES),
-                        handlers.clients().sessionHeap()));
-        metrics.gauges().bind(NodeGauges.Depth.PURGATORY, "gateway", made::heldRequests);
-        metrics.gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, made::heldBytes);
-        return made;
-    }
-
     /** Of every broker, this one included. */
     private HighWatermarks highWatermarks() {
         HighWatermarks here = new LedHighWatermarks(metadata::image, shards);
@@ -536,62 +400,11 @@ final class BrokerRole implements AutoCloseable {
         return (broker, partitions) -> (broker == self ? here : replication.peers()).ask(broker, partitions);
     }
 
-    private void gauges(NodeMetrics metrics) {
-        NodeGauges gauges = metrics.gauges();
-        for (int i = 0; i < shards.threadCount(); i++) {
-            int thread = i;
-            gauges.bind(NodeGauges.Depth.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
-        }
-        gauges.bind(NodeGauges.Depth.PURGATORY, "fetch", handlers::waitingFetches);
-        gauges.bind(NodeGauges.Depth.PURGATORY, "produce", handlers::waitingProduces);
-        gauges.bind(NodeGauges.Depth.PURGATORY, "watch", handlers::waitingWatches);
-        gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, handlers::fetchBytesHeld);
-        gauges.bind(NodeGauges.Level.READER_QUEUE, handlers::readerQueue);
-        gauges.bind(NodeGauges.Level.FETCH_SESSIONS, handlers::fetchSessions);
-        gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
-        gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> metadata.image().version());
-        gauges.bind(NodeGauges.Level.TOPICS, () -> metadata.image().topicCount());
-        new ClusterGauges(config.node().nodeId(), metadata::image).bind(gauges);
-        for (Path directory : config.log().directories()) {
-            gauges.bind(NodeGauges.Depth.DISK_FREE, directory.toString(), directory.toFile()::getUsableSpace);
-            gauges.bind(NodeGauges.Depth.DISK_SIZE, directory.toString(), directory.toFile()::getTotalSpace);
-        }
-    }
-
-    /** Shows the traffic since it was shown last. Confined to the timers' thread. */
-    private final class TrafficShown implements Runnable {
-        private long lastNs = System.nanoTime();
-
-        @Override
-        public void run() {
-            long nowNs = System.nanoTime();
-            metrics.traffic()
-                    .publish(nowNs - lastNs, id -> metadata.image().topic(id).map(TopicImage::name));
-            metrics.quotas()
-                    .publish(
-                            nowNs - lastNs,
-                            QuotaLevel.of(metadata.image(), handlers.stored().stored()));
-            lastNs = nowNs;
-        }
-    }
-
     private void pollDirectories() {
         shards.pollDirectories();
         if (directories.allFailed()) {
             fatal.get().onFatal("every one of log.dirs has failed", null);
         }
-    }
-
-    /** Runs a task again and again; one that fails is logged and runs again. */
-    private void every(long intervalMs, Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                LOG.error("event=timer_failed", e);
-            }
-        };
-        var unused = timers.scheduleWithFixedDelay(guarded, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
     private Command.RegisterBroker registration(long cleanShutdownEpoch) throws IOException {

@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.Command;
@@ -44,6 +45,10 @@ final class PreferredLeaderHandover implements Runnable {
         this.metadata = metadata;
         this.shards = shards;
         this.nanoTime = nanoTime;
+    }
+
+    void schedule(Scheduler scheduler) {
+        scheduler.every(INTERVAL_MS, this);
     }
 
     @Override

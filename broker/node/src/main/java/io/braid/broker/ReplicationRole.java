@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.config.CopyLimits;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.ClusterView;
 import io.braid.broker.replication.HighWatermarks;
@@ -36,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Owned by the thread that starts and stops the node.
  */
 final class ReplicationRole implements AutoCloseable {
+    private static final long EXPIRY_INTERVAL_MS = 5000;
     private static final int READER_THREADS = 2;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
     private static final int MAX_CLIENT_BYTES = 1 << 20; // its client id and its names
@@ -54,13 +56,17 @@ final class ReplicationRole implements AutoCloseable {
     private final StartGate gate = new StartGate();
     private final ProtocolServer server;
 
-    private ReplicationRole(
+    /**
+     * Binds the inter-broker listener. Requests wait until {@link #open} is called.
+     *
+     * @param others handles the inter-broker APIs that are not part of replication
+     */
+    ReplicationRole(
             NodeConfig config,
             ClusterTls tls,
             Shards shards,
             ClusterView membership,
             RequestHandler others,
-            RequestHandler clients,
             EventLoopGroup group,
             NetworkListener network,
             DirectMemory memory)
@@ -77,7 +83,6 @@ final class ReplicationRole implements AutoCloseable {
                 replicated,
                 new LedHighWatermarks(membership::image, shards),
                 others,
-                clients,
                 membership,
                 readers);
         NodeConfig.Replication settings = config.replication();
@@ -114,26 +119,6 @@ final class ReplicationRole implements AutoCloseable {
     /** What the largest request of a client takes here, with who the client is. */
     private static int enclosing(int requestBytes) {
         return (int) Math.min(Integer.MAX_VALUE, (long) requestBytes + MAX_CLIENT_BYTES);
-    }
-
-    /**
-     * Binds the listener; what comes in waits for {@link #open}.
-     *
-     * @param others answers what other brokers ask beside
-     * @param clients answers what clients of other brokers ask
-     */
-    static ReplicationRole bind(
-            NodeConfig config,
-            ClusterTls tls,
-            Shards shards,
-            ClusterView membership,
-            RequestHandler others,
-            RequestHandler clients,
-            EventLoopGroup group,
-            NetworkListener network,
-            DirectMemory memory)
-            throws IOException {
-        return new ReplicationRole(config, tls, shards, membership, others, clients, group, network, memory);
     }
 
     InetSocketAddress address() {
@@ -175,9 +160,9 @@ final class ReplicationRole implements AutoCloseable {
         }
     }
 
-    /** Lets go of what followers left behind; call it now and then. */
-    void expire() {
-        handler.expire();
+    /** Periodically releases the snapshots that followers have abandoned. */
+    void schedule(Scheduler scheduler) {
+        scheduler.every(EXPIRY_INTERVAL_MS, handler::expire);
     }
 
     /** Stops to follow and to serve; what is in flight is dropped. Nothing may be told to {@link #followed} afterwards. */

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.shard.Shards;
 import io.braid.log.SharedLog;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Sums over all shards for the gauges: asked for now and then on the shards' own threads, read by scrapes. Thread-safe.
  */
 final class ShardTotals {
+    private static final long INTERVAL_MS = 5000;
+
     private final Shards shards;
     private final AtomicLong logBytes = new AtomicLong();
     private final AtomicLong partitions = new AtomicLong();
@@ -21,6 +24,10 @@ final class ShardTotals {
         this.shards = shards;
     }
 
+    void schedule(Scheduler scheduler) {
+        scheduler.every(INTERVAL_MS, this::refresh);
+    }
+
     void bind(NodeGauges gauges) {
         gauges.bind(NodeGauges.Level.LOG_BYTES, logBytes::get);
         gauges.bind(NodeGauges.Level.PARTITIONS, partitions::get);
@@ -28,7 +35,7 @@ final class ShardTotals {
         gauges.bind(NodeGauges.Level.RECORDS_HELD_BACK, heldBack::get);
         gauges.bind(
                 NodeGauges.Level.PARTITION_HEAP_BYTES,
-                () -> partitions.get() == 0 ? 0 : tableBytes.get() / partitions.get());
+                () -> partitions.get() == 0 ? 0 : (tableBytes.get() + producerBytes.get()) / partitions.get());
     }
 
     private static long heldBack(SharedLog log) {
@@ -45,13 +52,13 @@ final class ShardTotals {
     }
 
     /** Asks every shard; the sums are there a moment later. */
-    void refresh() {
+    private void refresh() {
         shards.total(log -> log.sizeBytes(), logBytes::set);
         shards.total(log -> log.partitions().size(), count -> {
             partitions.set(count);
             shards.partitionBudget().counted(count);
         });
-        shards.total(log -> log.partitions().heapBytes() + log.producers().heapBytes(), tableBytes::set);
+        shards.total(log -> log.partitions().heapBytes(), tableBytes::set);
         shards.total(log -> log.producers().heapBytes(), producerBytes::set);
         shards.total(log -> log.transactions().openCount(), openTransactions::set);
         shards.fold(ShardTotals::heldBack, Math::max, heldBack::set);

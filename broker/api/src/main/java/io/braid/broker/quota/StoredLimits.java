@@ -1,6 +1,8 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.StoredBytesRequest;
 import io.braid.broker.peer.StoredBytesResponse;
@@ -88,6 +90,14 @@ public final class StoredLimits {
     /** Returns the stored bytes of each limited prefix as of the last round. */
     public Map<String, Long> stored() {
         return stored;
+    }
+
+    public void addTo(PeerHandlers peerHandlers) {
+        peerHandlers.register(this::handle, ReplicationApis.STORED_BYTES);
+    }
+
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(POLL_MS, this::poll);
     }
 
     /** Starts a round if a prefix has a limit and no round is running. Does not block. */

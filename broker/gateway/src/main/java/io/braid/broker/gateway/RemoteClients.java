@@ -8,6 +8,8 @@ import io.braid.broker.peer.ClientNotice.News;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.ClientResponse;
 import io.braid.broker.peer.ClientResponse.Outcome;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
@@ -60,6 +62,11 @@ public final class RemoteClients implements RequestHandler {
         this.entrance = entrance;
         this.inFlight = inFlight;
         this.endFetchWait = endFetchWait;
+    }
+
+    public void addTo(PeerHandlers peerHandlers) {
+        peerHandlers.register(
+                this, ReplicationApis.CLIENT_REQUEST, ReplicationApis.CLIENT_NOTICE, ReplicationApis.CLIENT_LINK);
     }
 
     @Override

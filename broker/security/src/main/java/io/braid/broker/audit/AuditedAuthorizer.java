@@ -2,6 +2,7 @@ package io.braid.broker.audit;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.Scheduler;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -56,6 +57,10 @@ public final class AuditedAuthorizer implements Authorizer {
         if (refusals.isFirst(kind)) {
             AuditLog.LOG.info("event=refused {} client={}", kind, AuditLog.quoted(caller.clientId()));
         }
+    }
+
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(INTERVAL_MS, this::tellRepetitions);
     }
 
     /** Writes down what came again since the last call. */

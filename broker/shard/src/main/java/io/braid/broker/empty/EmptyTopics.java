@@ -2,10 +2,13 @@ package io.braid.broker.empty;
 
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.Decider;
 import io.braid.broker.peer.EmptyTopicsRequest;
 import io.braid.broker.peer.EmptyTopicsRequest.Part;
 import io.braid.broker.peer.EmptyTopicsResponse;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.Command;
@@ -110,6 +113,14 @@ public final class EmptyTopics implements AutoCloseable {
         boolean complete() {
             return closed.size() == topic.shardIds().size();
         }
+    }
+
+    public void addTo(PeerHandlers peerHandlers) {
+        peerHandlers.register(this::handle, ReplicationApis.EMPTY_TOPICS);
+    }
+
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(POLL_MS, this::poll);
     }
 
     /** Begins a round if it is time for one and none is under way. Any thread; does not block. */

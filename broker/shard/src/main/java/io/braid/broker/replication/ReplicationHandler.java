@@ -37,13 +37,11 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
     private final SnapshotSource snapshots;
     private final HighWatermarks highWatermarks;
     private final RequestHandler others;
-    private final RequestHandler clients;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
     /**
      * @param highWatermarks of what this broker leads
      * @param others answers what else brokers ask
-     * @param clients answers what clients of other brokers ask
      * @param readers run reads that may wait for the disk
      */
     public ReplicationHandler(
@@ -52,7 +50,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             SnapshotSource.Logs logs,
             HighWatermarks highWatermarks,
             RequestHandler others,
-            RequestHandler clients,
             ClusterView membership,
             Executor readers) {
         this.brokerId = brokerId;
@@ -62,7 +59,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         this.snapshots = new SnapshotSource(logs, readers);
         this.highWatermarks = highWatermarks;
         this.others = others;
-        this.clients = clients;
     }
 
     /** A connection with a follower's session, and requests that wait until it is admitted. */
@@ -84,8 +80,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             case ReplicationApis.REPLICA_SNAPSHOT -> snapshot(context);
             case ReplicationApis.REPLICA_SNAPSHOT_CHUNK -> snapshots.chunk(context);
             case ReplicationApis.HIGH_WATERMARKS -> highWatermarks(context);
-            case ReplicationApis.CLIENT_REQUEST, ReplicationApis.CLIENT_NOTICE, ReplicationApis.CLIENT_LINK ->
-                clients.handle(context);
             default -> others.handle(context);
         }
     }

@@ -62,7 +62,6 @@ class ReplicationLinkTest {
                         .map(of -> new PartitionEnd(100L + of.partition(), of.committed()))
                         .toList()),
                 context -> context.close("no transactions here"),
-                context -> context.close("no clients here"),
                 leaderKnows,
                 Runnable::run);
         bind(0);

@@ -11,6 +11,8 @@ import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.TransactionJoinRequest;
 import io.braid.broker.peer.TransactionJoinResponse;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionService implements TransactionJoins, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionService.class);
+    private static final long MEASURE_INTERVAL_MS = 5000;
     private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
     /** Slightly longer than a join may wait for the previous transaction. */
     private static final Duration JOIN_TIMEOUT = Duration.ofMillis(OpenTransaction.PATIENCE_MS + 2000);
@@ -154,6 +157,18 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     /** Returns the handler for transaction requests from other brokers. */
     public PeerHandler peerHandler() {
         return peerHandler;
+    }
+
+    public void addTo(PeerHandlers peerHandlers) {
+        peerHandlers.register(
+                peerHandler,
+                ReplicationApis.TRANSACTION_JOIN,
+                ReplicationApis.TRANSACTION_END,
+                ReplicationApis.OPEN_PARTITIONS);
+    }
+
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(MEASURE_INTERVAL_MS, () -> measure(System.currentTimeMillis()));
     }
 
     /** Applies a metadata image that the shards have already applied. */

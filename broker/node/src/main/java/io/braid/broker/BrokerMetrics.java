@@ -1,0 +1,69 @@
+package io.braid.broker;
+
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.http.cluster.RecentTraffic;
+import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.quota.QuotaLevel;
+import io.braid.broker.shard.Shards;
+import io.braid.image.TopicImage;
+import java.nio.file.Path;
+
+/** Connects the broker's components to the node's metrics: binds the gauges and samples periodically. */
+final class BrokerMetrics {
+    private static final long CENSUS_INTERVAL_MS = 10_000;
+    private static final long TRAFFIC_INTERVAL_MS = 10_000;
+
+    private final NodeMetrics metrics;
+    private final MetadataSource metadata;
+    private final NodeHandlers handlers;
+    private long publishedNs = System.nanoTime(); // owned by the timer thread
+
+    BrokerMetrics(
+            NodeConfig config, NodeMetrics metrics, MetadataSource metadata, Shards shards, NodeHandlers handlers) {
+        this.metrics = metrics;
+        this.metadata = metadata;
+        this.handlers = handlers;
+        NodeGauges gauges = metrics.gauges();
+        for (int i = 0; i < shards.threadCount(); i++) {
+            int thread = i;
+            gauges.bind(NodeGauges.Depth.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
+        }
+        gauges.bind(NodeGauges.Depth.PURGATORY, "fetch", handlers::waitingFetches);
+        gauges.bind(NodeGauges.Depth.PURGATORY, "produce", handlers::waitingProduces);
+        gauges.bind(NodeGauges.Depth.PURGATORY, "watch", handlers::waitingWatches);
+        gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, handlers::fetchBytesHeld);
+        gauges.bind(NodeGauges.Level.READER_QUEUE, handlers::readerQueue);
+        gauges.bind(NodeGauges.Level.FETCH_SESSIONS, handlers::fetchSessions);
+        gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
+        gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> metadata.image().version());
+        gauges.bind(NodeGauges.Level.TOPICS, () -> metadata.image().topicCount());
+        new ClusterGauges(config.node().nodeId(), metadata::image).bind(gauges);
+        for (Path directory : config.log().directories()) {
+            gauges.bind(NodeGauges.Depth.DISK_FREE, directory.toString(), directory.toFile()::getUsableSpace);
+            gauges.bind(NodeGauges.Depth.DISK_SIZE, directory.toString(), directory.toFile()::getTotalSpace);
+        }
+    }
+
+    void schedule(Scheduler scheduler) {
+        scheduler.every(TRAFFIC_INTERVAL_MS, this::publishTraffic);
+        scheduler.every(RecentTraffic.STEP_MS, () -> metrics.history().sample(System.currentTimeMillis()));
+        scheduler.every(CENSUS_INTERVAL_MS, () -> {
+            var unused = handlers.groups().census().thenAccept(metrics.groups()::onCensus);
+        });
+    }
+
+    /** Publishes the traffic since the previous call. */
+    private void publishTraffic() {
+        long nowNs = System.nanoTime();
+        metrics.traffic()
+                .publish(nowNs - publishedNs, id -> metadata.image().topic(id).map(TopicImage::name));
+        metrics.quotas()
+                .publish(
+                        nowNs - publishedNs,
+                        QuotaLevel.of(metadata.image(), handlers.stored().stored()));
+        publishedNs = nowNs;
+    }
+}
