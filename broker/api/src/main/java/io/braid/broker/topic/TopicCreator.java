@@ -4,6 +4,7 @@ import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -127,9 +128,7 @@ public final class TopicCreator {
         if (!batch.isEmpty()) {
             results.add(submit(batch, validateOnly));
         }
-        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-                .thenApply(done ->
-                        results.stream().flatMap(items -> items.join().stream()).toList());
+        return Futures.concat(results);
     }
 
     /** Creates topics with the defaults, and returns the error or {@link Errors#NONE} for each name. */

@@ -1,5 +1,6 @@
 package io.braid.broker.coordinator;
 
+import io.braid.broker.handler.Futures;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -158,9 +159,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             });
             parts.add(part);
         }
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(done ->
-                        parts.stream().flatMap(part -> part.join().stream()).toList());
+        return Futures.concat(parts);
     }
 
     @Override

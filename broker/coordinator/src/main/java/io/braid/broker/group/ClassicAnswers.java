@@ -4,12 +4,12 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Builds the classic protocol responses that several classes share. */
-final class ClassicAnswers {
+public final class ClassicAnswers {
     private static final int NO_GENERATION = -1;
 
     private ClassicAnswers() {}
 
-    static JoinGroupResponseData joinFailed(String memberId, Errors error) {
+    public static JoinGroupResponseData joinFailed(String memberId, Errors error) {
         return new JoinGroupResponseData()
                 .setErrorCode(error.code())
                 .setGenerationId(NO_GENERATION)

@@ -120,20 +120,16 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     }
 
     private Errors metadataError(OffsetCommitRequestPartition partition) {
-        String metadata = partition.committedMetadata();
-        boolean tooLarge = metadata != null && metadata.length() > config.maxOffsetMetadataLength();
-        return tooLarge ? Errors.OFFSET_METADATA_TOO_LARGE : Errors.NONE;
+        return config.isMetadataTooLarge(partition.committedMetadata())
+                ? Errors.OFFSET_METADATA_TOO_LARGE
+                : Errors.NONE;
     }
 
     private void write(Turn turn, TopicImage topic, OffsetCommitRequestPartition partition) {
         long expireMs = request().retentionTimeMs() < 0
                 ? CommittedOffset.NO_EXPIRY
                 : turn.nowMs() + request().retentionTimeMs();
-        GroupOffsets offsets = turn.state().offsets(groupId());
-        if (offsets != null && !offsets.has(topic.name(), topic.id())) {
-            turn.removeOffsets(groupId(), topic.name()); // offsets of a deleted topic with the same name
-        }
-        turn.write(new OffsetCommitted(
+        turn.commitOffset(new OffsetCommitted(
                 groupId(),
                 topic.name(),
                 topic.id(),

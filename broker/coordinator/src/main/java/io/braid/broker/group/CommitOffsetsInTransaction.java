@@ -118,9 +118,9 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                 || partition.partitionIndex() >= topic.get().partitionCount()) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
-        String metadata = partition.committedMetadata();
-        boolean tooLarge = metadata != null && metadata.length() > config.maxOffsetMetadataLength();
-        return tooLarge ? Errors.OFFSET_METADATA_TOO_LARGE : Errors.NONE;
+        return config.isMetadataTooLarge(partition.committedMetadata())
+                ? Errors.OFFSET_METADATA_TOO_LARGE
+                : Errors.NONE;
     }
 
     private void write(Turn turn, TopicImage topic, TxnOffsetCommitRequestPartition partition) {

@@ -30,12 +30,7 @@ record EndOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupReque
             if (end.commit()
                     && turn.image().topic(pending.topicId()).isPresent()
                     && !CommitOrder.isSuperseded(turn, pending)) {
-                GroupOffsets offsets = turn.state().offsets(pending.groupId());
-                if (offsets != null && !offsets.has(pending.topic(), pending.topicId())) {
-                    turn.removeOffsets(
-                            pending.groupId(), pending.topic()); // offsets of a deleted topic with the same name
-                }
-                turn.write(new OffsetCommitted(
+                turn.commitOffset(new OffsetCommitted(
                         pending.groupId(),
                         pending.topic(),
                         pending.topicId(),

@@ -1,7 +1,6 @@
 package io.braid.broker.group;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.braid.broker.coordinator.KeySweep;
 
 /**
  * Deletes expired offsets and offsets of deleted topics, and then groups that have nothing left (KIP-211). Scans a few
@@ -11,32 +10,23 @@ final class OffsetExpiry {
     private static final int GROUPS_A_POLL = 200;
 
     private final GroupConfig config;
-    private final List<String> left = new ArrayList<>();
-    private long nextRoundMs = Group.NEVER;
-    private long polledMs;
+    private final KeySweep sweep;
 
     OffsetExpiry(GroupConfig config) {
         this.config = config;
+        this.sweep = new KeySweep(config.offsetsCheckIntervalMs(), GROUPS_A_POLL);
     }
 
     void start(long nowMs) {
-        nextRoundMs = nowMs + config.offsetsCheckIntervalMs();
+        sweep.start(nowMs);
     }
 
     long nextMs() {
-        return left.isEmpty() ? nextRoundMs : polledMs;
+        return sweep.nextMs();
     }
 
     void poll(Turn turn) {
-        polledMs = turn.nowMs();
-        if (turn.nowMs() >= nextRoundMs) {
-            nextRoundMs = turn.nowMs() + config.offsetsCheckIntervalMs();
-            left.clear();
-            left.addAll(turn.state().groupIds());
-        }
-        for (int i = 0; i < GROUPS_A_POLL && !left.isEmpty(); i++) {
-            expire(turn, left.remove(left.size() - 1));
-        }
+        sweep.poll(turn.nowMs(), turn.state()::groupIds, groupId -> expire(turn, groupId));
     }
 
     private void expire(Turn turn, String groupId) {

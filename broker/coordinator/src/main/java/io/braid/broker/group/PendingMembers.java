@@ -46,10 +46,6 @@ public final class PendingMembers {
         }
     }
 
-    boolean contains(String memberId) {
-        return ends.containsKey(memberId);
-    }
-
     /** Removes an id and returns whether it was pending. */
     boolean remove(String memberId) {
         boolean removed = ends.remove(memberId) != null;

@@ -110,6 +110,15 @@ public final class Turn {
         state.apply(record);
     }
 
+    /** Writes an offset, after deleting the offsets of an earlier topic with the same name. */
+    void commitOffset(OffsetCommitted record) {
+        GroupOffsets offsets = state.offsets(record.groupId());
+        if (offsets != null && !offsets.has(record.topic(), record.topicId())) {
+            removeOffsets(record.groupId(), record.topic());
+        }
+        write(record);
+    }
+
     /** Deletes a group's committed offsets for a topic. */
     void removeOffsets(String groupId, String topic) {
         state.offsets(groupId)

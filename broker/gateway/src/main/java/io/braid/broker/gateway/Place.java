@@ -42,22 +42,12 @@ enum Place {
         int of(ClusterMap map, Row<?> row) {
             return map.coordinator(Topic.GROUP_METADATA_TOPIC_NAME, row.name());
         }
-
-        @Override
-        boolean moved(ClusterMap map, Row<?> row, Errors error) {
-            return COORDINATOR_MOVED.contains(error);
-        }
     },
     /** Routes transactional ids to their coordinators. */
     TRANSACTION(Errors.NOT_COORDINATOR, Errors.NOT_COORDINATOR) {
         @Override
         int of(ClusterMap map, Row<?> row) {
             return map.coordinator(Topic.TRANSACTION_STATE_TOPIC_NAME, row.name());
-        }
-
-        @Override
-        boolean moved(ClusterMap map, Row<?> row, Errors error) {
-            return COORDINATOR_MOVED.contains(error);
         }
     };
 
@@ -83,7 +73,9 @@ enum Place {
     abstract int of(ClusterMap map, Row<?> row);
 
     /** Returns whether an error means that another broker serves the item, or soon will. */
-    abstract boolean moved(ClusterMap map, Row<?> row, Errors error);
+    boolean moved(ClusterMap map, Row<?> row, Errors error) {
+        return COORDINATOR_MOVED.contains(error);
+    }
 
     /** Returns whether the item exists in the map. */
     boolean known(ClusterMap map, Row<?> row) {

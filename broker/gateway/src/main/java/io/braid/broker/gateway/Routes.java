@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -273,30 +274,18 @@ final class Routes {
                 : request.transactions().iterator().next().transactionalId();
     }
 
-    /**
-     * Returns the broker whose configs a request addresses. Any broker can serve topic, group and cluster-wide configs.
-     */
+    /** Returns the broker whose configs a request addresses. Any broker can serve topic, group and cluster-wide configs. */
     private static int configured(ClusterMap map, ApiMessage request) {
+        Stream<Optional<Integer>> brokers;
         if (request instanceof DescribeConfigsRequestData describe) {
-            return describe.resources().stream()
-                    .map(resource -> broker(resource.resourceType(), resource.resourceName()))
-                    .flatMap(Optional::stream)
-                    .findFirst()
-                    .orElse(map.self());
+            brokers = describe.resources().stream().map(r -> broker(r.resourceType(), r.resourceName()));
+        } else if (request instanceof AlterConfigsRequestData alter) {
+            brokers = alter.resources().stream().map(r -> broker(r.resourceType(), r.resourceName()));
+        } else {
+            var incremental = (IncrementalAlterConfigsRequestData) request;
+            brokers = incremental.resources().stream().map(r -> broker(r.resourceType(), r.resourceName()));
         }
-        if (request instanceof AlterConfigsRequestData alter) {
-            return alter.resources().stream()
-                    .map(resource -> broker(resource.resourceType(), resource.resourceName()))
-                    .flatMap(Optional::stream)
-                    .findFirst()
-                    .orElse(map.self());
-        }
-        return ((IncrementalAlterConfigsRequestData) request)
-                .resources().stream()
-                        .map(resource -> broker(resource.resourceType(), resource.resourceName()))
-                        .flatMap(Optional::stream)
-                        .findFirst()
-                        .orElse(map.self());
+        return brokers.flatMap(Optional::stream).findFirst().orElse(map.self());
     }
 
     private static Optional<Integer> broker(byte type, String name) {

@@ -81,7 +81,7 @@ class ViewRightsTest {
                             .all()
                             .get())
                     .hasCauseInstanceOf(TopicAuthorizationException.class)
-                    .hasMessageContaining("the right to read all topics");
+                    .hasMessageContaining("READ permission on all topics");
             assertThat(read(node, "all-orders")).isEqualTo(1);
         }
     }

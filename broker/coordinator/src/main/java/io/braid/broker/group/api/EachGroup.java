@@ -1,12 +1,12 @@
 package io.braid.broker.group.api;
 
 import io.braid.broker.handler.ChargedRows;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.ResponseMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
@@ -25,10 +25,9 @@ final class EachGroup {
             Collection<Q> items, Function<Q, CompletableFuture<R>> ask, BiFunction<Q, Errors, R> failed) {
         List<CompletableFuture<R>> answers = new ArrayList<>(items.size());
         for (Q item : items) {
-            answers.add(ask.apply(item).exceptionally(thrown -> failed.apply(item, errorOf(thrown))));
+            answers.add(ask.apply(item).exceptionally(thrown -> failed.apply(item, Errors.forException(thrown))));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+        return Futures.all(answers);
     }
 
     /** Like {@link #ask}, for responses whose size grows with the groups; see {@link ChargedRows}. */
@@ -42,13 +41,8 @@ final class EachGroup {
         return ChargedRows.collect(
                 items,
                 groupId,
-                item -> ask.apply(item).exceptionally(thrown -> failed.apply(item, errorOf(thrown))),
+                item -> ask.apply(item).exceptionally(thrown -> failed.apply(item, Errors.forException(thrown))),
                 memory,
                 version);
-    }
-
-    private static Errors errorOf(Throwable thrown) {
-        return Errors.forException(
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown);
     }
 }

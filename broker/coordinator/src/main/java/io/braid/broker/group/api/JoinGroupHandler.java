@@ -2,6 +2,7 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.group.ClassicAnswers;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.AnsweringHandler;
 import java.util.concurrent.CompletableFuture;
@@ -33,13 +34,7 @@ public final class JoinGroupHandler implements AnsweringHandler<JoinGroupRequest
 
     @Override
     public JoinGroupResponseData failure(short version, JoinGroupRequestData request, Errors error) {
-        return inVersion(
-                version,
-                new JoinGroupResponseData()
-                        .setErrorCode(error.code())
-                        .setProtocolName(null)
-                        .setLeader("")
-                        .setMemberId(request.memberId()));
+        return inVersion(version, ClassicAnswers.joinFailed(request.memberId(), error));
     }
 
     /** The protocol name is not nullable before version 7. */

@@ -2,7 +2,6 @@ package io.braid.broker.group.consumer;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.group.GroupRequest;
-import io.braid.broker.group.Turn;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
 import io.braid.image.ClusterImage;
@@ -85,21 +84,6 @@ final class AssignmentRun implements Computation<GroupRequest> {
     @Override
     public GroupRequest compute() {
         Map<String, PartitionSet> targets = assign();
-        return new Made(this, targets);
-    }
-
-    private record Made(AssignmentRun run, Map<String, PartitionSet> targets) implements GroupRequest {
-        @Override
-        public String groupId() {
-            return run.groupId;
-        }
-
-        @Override
-        @SuppressWarnings("ReferenceEquality") // the same instance, not a group that was reloaded or recreated since
-        public void decide(Turn turn) {
-            if (turn.group(run.groupId).orElse(null) == run.group) {
-                new GroupTurn(run.group, turn).onAssigned(run, targets);
-            }
-        }
+        return new BackgroundResult(groupId, group, updater -> updater.onAssigned(this, targets));
     }
 }

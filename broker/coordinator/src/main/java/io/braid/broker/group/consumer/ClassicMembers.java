@@ -1,5 +1,6 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.group.ClassicAnswers;
 import io.braid.broker.group.ClassicMember.Protocol;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.ClassicBytes;
@@ -54,25 +55,25 @@ final class ClassicMembers {
         if (!request.protocolType().equals(CONSUMER)
                 || stated.isEmpty()
                 || !shareProtocol(group, request.memberId(), protocols)) {
-            return joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
+            return ClassicAnswers.joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
         }
         if (protocols.stream().mapToLong(p -> p.metadata().length).sum() > HeartbeatCheck.MAX_SUBSCRIPTION_LENGTH) {
-            return joinFailed(request.memberId(), Errors.INVALID_REQUEST);
+            return ClassicAnswers.joinFailed(request.memberId(), Errors.INVALID_REQUEST);
         }
         if (!instanceId.isEmpty() && !request.memberId().isEmpty()) {
             Errors error = group.checkMember(request.memberId(), instanceId);
             if (error != Errors.NONE) {
-                return joinFailed(request.memberId(), error);
+                return ClassicAnswers.joinFailed(request.memberId(), error);
             }
         }
         if (present == null && group.memberCount() >= group.config().maxSize()) {
-            return joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
+            return ClassicAnswers.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
         }
         String memberId = request.memberId();
         if (memberId.isEmpty()) {
             memberId = on.turn().newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
             if (instanceId.isEmpty() && from.version() >= MEMBER_ID_FIRST) {
-                return joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
+                return ClassicAnswers.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
             }
         }
         MemberSubscription said = new MemberSubscription(
@@ -86,7 +87,7 @@ final class ClassicMembers {
                 "",
                 Optional.of(new Classic(request.sessionTimeoutMs(), protocols)));
         if (!on.admits(present, memberId, said, from.user())) {
-            return joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
+            return ClassicAnswers.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
         }
         if (present != null && request.memberId().isEmpty()) {
             present = replace(on, present, memberId);
@@ -94,7 +95,8 @@ final class ClassicMembers {
         if (isLastConsumer(group, present)) {
             on.write(new Subscribed(group.groupId(), memberId, said));
             ClassicConversion.downgrade(on);
-            return joinFailed(request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
+            return ClassicAnswers.joinFailed(
+                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
         }
         Member now = update(on, present, memberId, said, stated.get().owned());
         return new JoinGroupResponseData()
@@ -160,15 +162,6 @@ final class ClassicMembers {
             }
         }
         return !shared.isEmpty();
-    }
-
-    private static JoinGroupResponseData joinFailed(String memberId, Errors error) {
-        return new JoinGroupResponseData()
-                .setErrorCode(error.code())
-                .setMemberId(memberId)
-                .setGenerationId(-1)
-                .setProtocolName(null)
-                .setLeader("");
     }
 
     // ---- sync

@@ -2,7 +2,6 @@ package io.braid.broker.group.consumer;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.group.GroupRequest;
-import io.braid.broker.group.Turn;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import java.util.ArrayList;
@@ -194,21 +193,7 @@ final class RegexResolution implements Computation<GroupRequest> {
 
     @Override
     public GroupRequest compute() {
-        return new Resolved(this, resolve());
-    }
-
-    private record Resolved(RegexResolution run, Map<String, Topics> topics) implements GroupRequest {
-        @Override
-        public String groupId() {
-            return run.groupId;
-        }
-
-        @Override
-        @SuppressWarnings("ReferenceEquality") // the same instance, not a group that was reloaded or recreated since
-        public void decide(Turn turn) {
-            if (turn.group(run.groupId).orElse(null) == run.group) {
-                new GroupTurn(run.group, turn).onResolved(run.image, run.complete, topics);
-            }
-        }
+        Map<String, Topics> topics = resolve();
+        return new BackgroundResult(groupId, group, updater -> updater.onResolved(image, complete, topics));
     }
 }

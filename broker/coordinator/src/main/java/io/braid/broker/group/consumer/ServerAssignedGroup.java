@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -583,9 +582,5 @@ final class ServerAssignedGroup implements ConsumerGroup {
             return present.memberId().equals(memberId) ? Errors.NONE : Errors.FENCED_INSTANCE_ID;
         }
         return members.containsKey(memberId) ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
-    }
-
-    Optional<Member> find(String memberId) {
-        return Optional.ofNullable(members.get(memberId));
     }
 }

@@ -3,6 +3,7 @@ package io.braid.broker.transaction.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
@@ -57,9 +58,7 @@ public final class AddPartitionsToTxnHandler
         for (AddPartitionsToTxnTransaction transaction : transactions(version, request)) {
             results.add(add(caller, version, transaction));
         }
-        return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> response(
-                        version, results.stream().map(CompletableFuture::join).toList()));
+        return Futures.all(results).thenApply(done -> response(version, done));
     }
 
     private CompletableFuture<AddPartitionsToTxnResult> add(
@@ -96,7 +95,7 @@ public final class AddPartitionsToTxnHandler
                 .handle((error, thrown) -> all(
                         transaction,
                         TransactionAccess.forVersion(
-                                thrown == null ? error : TransactionAccess.errorOf(thrown), version, KNOWS_FENCED)));
+                                thrown == null ? error : Errors.forException(thrown), version, KNOWS_FENCED)));
     }
 
     private Errors refusal(Caller caller, boolean fromClient, ClusterImage image, String name, int partition) {

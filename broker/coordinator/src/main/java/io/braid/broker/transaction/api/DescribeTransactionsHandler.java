@@ -45,8 +45,7 @@ public final class DescribeTransactionsHandler
         return ChargedRows.collect(
                         request.transactionalIds(),
                         id -> id,
-                        id -> describe(caller, id)
-                                .exceptionally(thrown -> failed(id, TransactionAccess.errorOf(thrown))),
+                        id -> describe(caller, id).exceptionally(thrown -> failed(id, Errors.forException(thrown))),
                         memory,
                         version)
                 .thenApply(states -> new DescribeTransactionsResponseData().setTransactionStates(states));

@@ -2,7 +2,6 @@ package io.braid.broker.transaction.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -13,12 +12,6 @@ final class TransactionAccess {
 
     static boolean allows(Authorizer authorizer, Caller caller, AclOperation operation, String transactionalId) {
         return authorizer.allows(caller, operation, ResourceType.TRANSACTIONAL_ID, transactionalId);
-    }
-
-    /** Returns the Kafka error for a future's failure. */
-    static Errors errorOf(Throwable thrown) {
-        return Errors.forException(
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.braid.broker.transaction.coordinator;
 
+import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.TransactionEndRequest.Told;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.Participant;
@@ -34,7 +35,7 @@ final class LocalParticipants {
             }
             answers.add(answer);
         }
-        return all(answers);
+        return Futures.all(answers);
     }
 
     /**
@@ -54,12 +55,6 @@ final class LocalParticipants {
             });
             answers.add(answer);
         }
-        return all(answers)
-                .thenApply(found -> found.stream().flatMap(List::stream).toList());
-    }
-
-    static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+        return Futures.concat(answers);
     }
 }

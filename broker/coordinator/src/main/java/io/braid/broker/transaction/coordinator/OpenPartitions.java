@@ -1,5 +1,6 @@
 package io.braid.broker.transaction.coordinator;
 
+import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.OpenPartitionsRequest;
 import io.braid.broker.peer.OpenPartitionsResponse;
 import io.braid.broker.peer.ReplicationApis;
@@ -47,11 +48,11 @@ final class OpenPartitions {
         }
         List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>();
         byLeader.forEach((leader, shards) -> answers.add(ask(leader, now.clusterId(), state.producerId(), shards)));
-        return LocalParticipants.all(answers).handle((found, failure) -> {
+        return Futures.concat(answers).handle((found, failure) -> {
             if (failure != null) {
                 throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
             }
-            return found.stream().flatMap(List::stream).toList();
+            return found;
         });
     }
 

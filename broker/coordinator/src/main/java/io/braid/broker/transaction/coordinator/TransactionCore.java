@@ -4,6 +4,7 @@ import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorCore;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.KeySweep;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Participant;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class TransactionCore implements CoordinatorCore<TransactionRecord, TransactionRequest> {
     private static final long DEFERRED_RETRY_MS = 1000;
+    private static final int EXPIRY_IDS_PER_POLL = 1000;
 
     private final TransactionConfig config;
     private final Effects effects;
@@ -29,7 +31,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     private final TransactionStates states;
     private final Map<String, OpenTransaction> open = new HashMap<>();
     private final DeadlineHeap deadlines = new DeadlineHeap();
-    private final IdExpiry expiry;
+    private final KeySweep expiry;
     private long lastMs;
 
     /**
@@ -41,7 +43,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         this.config = config;
         this.effects = effects;
         this.stamps = stamps;
-        this.expiry = new IdExpiry(config);
+        this.expiry = new KeySweep(config.expirationIntervalMs(), EXPIRY_IDS_PER_POLL);
     }
 
     TransactionConfig config() {
@@ -107,13 +109,22 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
             onDeadline(turn, id);
             reschedule(id);
         }
-        expiry.poll(turn, states);
+        expiry.poll(turn.nowMs(), states::keys, id -> removeIfExpired(turn, id));
         return turn.decision();
     }
 
     @Override
     public long nextDeadlineMs() {
         return Math.min(deadlines.nextMs(), expiry.nextMs());
+    }
+
+    private void removeIfExpired(TransactionTurn turn, String id) {
+        states.get(id)
+                .filter(state -> state.status() != TransactionStatus.ONGOING
+                        && !state.status().isEnding())
+                .filter(state ->
+                        state.deferred().isEmpty() && turn.nowMs() - state.updatedMs() >= config.idExpirationMs())
+                .ifPresent(state -> turn.remove(id));
     }
 
     private void onDeadline(TransactionTurn turn, String id) {
