@@ -67,8 +67,7 @@ class RulesCommandTest {
     void invalidRulesAreReported(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             assertThat(run(node, "rules", "set", "a.", "retention.m=1").err()).contains("did you mean retention.ms?");
-            assertThat(run(node, "rules", "set", "a b", "retention.ms=1").err())
-                    .contains("Invalid topic prefix");
+            assertThat(run(node, "rules", "set", "a b", "retention.ms=1").err()).contains("Invalid topic prefix");
             assertThat(run(node, "rules", "set", "", "retention.ms=1").err()).contains("A rule needs a prefix");
             assertThat(run(node, "rules", "set", "a.").code()).isEqualTo(ExitCode.USAGE);
             assertThat(run(node, "rules", "delete", "a.").err()).contains("there is no rule for a.");

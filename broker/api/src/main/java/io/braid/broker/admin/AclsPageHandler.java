@@ -62,11 +62,11 @@ final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPag
         }
         NextEntries<AclBinding> next = new NextEntries<>(request.after(), PAGE);
         metadata.image().acls().forEachGrant(grant -> {
-            String begin = begin(grant);
-            if (next.reaches(begin)) {
+            String prefix = begin(grant);
+            if (next.reaches(prefix)) {
                 grant.forEach(acl -> {
                     if (filter.matches(acl)) {
-                        next.offer(begin + end(acl), acl);
+                        next.offer(prefix + end(acl), acl);
                     }
                 });
             }

@@ -139,10 +139,10 @@ public record AdminHandlers(
 
     /** Returns whether a Metadata request may auto-create the topic. */
     private boolean mayAppear(ClusterImage image, String topic) {
-        String ruled = image.prefixRules().settings(topic, Configs.EMPTY).get(RuleKeys.AUTO_CREATE.name());
-        return ruled == null
+        String fromRule = image.prefixRules().settings(topic, Configs.EMPTY).get(RuleKeys.AUTO_CREATE.name());
+        return fromRule == null
                 ? node.topics().autoCreate()
-                : RuleKeys.AUTO_CREATE.type().parse(ruled);
+                : RuleKeys.AUTO_CREATE.type().parse(fromRule);
     }
 
     private TopicDefaults defaults() {

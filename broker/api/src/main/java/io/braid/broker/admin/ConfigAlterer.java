@@ -76,7 +76,7 @@ public final class ConfigAlterer {
         Map<ConfigResource, Long> times =
                 alterations.stream().collect(Collectors.groupingBy(Alteration::resource, Collectors.counting()));
         List<ApiError> results = new ArrayList<>();
-        List<Integer> places = new ArrayList<>();
+        List<Integer> positions = new ArrayList<>();
         List<ConfigChange> changes = new ArrayList<>();
         for (Alteration alteration : alterations) {
             Optional<ApiError> refusal = times.get(alteration.resource()) > 1
@@ -90,7 +90,7 @@ public final class ConfigAlterer {
                 if (!validateOnly) {
                     warnOfUnknownKeys(alteration);
                 }
-                places.add(results.size());
+                positions.add(results.size());
                 changes.add(change(image, alteration));
             }
             results.add(refusal.orElse(ApiError.NONE));
@@ -101,7 +101,7 @@ public final class ConfigAlterer {
         return metadata.submit(new Command.AlterConfigs(changes, validateOnly)).thenApply(result -> {
             List<CommandResult.Item> items = CommandItems.of(result, changes.size());
             for (int i = 0; i < items.size(); i++) {
-                results.set(places.get(i), CommandItems.errorOf(items.get(i)));
+                results.set(positions.get(i), CommandItems.errorOf(items.get(i)));
             }
             return results;
         });
@@ -216,8 +216,8 @@ public final class ConfigAlterer {
                         edit.value() == null ? "" : edit.value(),
                         inherited.getOrDefault(edit.key(), "")))
                 .toList();
-        ConfigPlace place = ConfigPlace.of(alteration.resource());
-        return new ConfigChange(place.type(), place.name(), alteration.replaceAll(), operations);
+        ConfigPlace location = ConfigPlace.of(alteration.resource());
+        return new ConfigChange(location.type(), location.name(), alteration.replaceAll(), operations);
     }
 
     private static Optional<ConfigEntry> find(List<ConfigEntry> entries, String key) {

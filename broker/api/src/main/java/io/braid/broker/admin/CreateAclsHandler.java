@@ -50,29 +50,29 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
             return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
         }
         List<AclCreationResult> results = new ArrayList<>();
-        List<AclCreationResult> asked = new ArrayList<>();
-        List<AclBinding> sound = new ArrayList<>();
+        List<AclCreationResult> submitted = new ArrayList<>();
+        List<AclBinding> valid = new ArrayList<>();
         for (AclCreation creation : request.creations()) {
             AclCreationResult result = new AclCreationResult();
             results.add(result);
-            String fault = fault(creation);
-            if (fault.isEmpty()) {
-                sound.add(CreateAclsRequest.aclBinding(creation));
-                asked.add(result);
+            String problem = fault(creation);
+            if (problem.isEmpty()) {
+                valid.add(CreateAclsRequest.aclBinding(creation));
+                submitted.add(result);
             } else {
-                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(fault);
+                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(problem);
             }
         }
         CreateAclsResponseData response = new CreateAclsResponseData().setResults(results);
-        if (sound.isEmpty()) {
+        if (valid.isEmpty()) {
             return CompletableFuture.completedFuture(response);
         }
-        return metadata.submit(new Command.AlterAcls(true, sound)).thenApply(made -> {
-            List<CommandResult.Item> items = CommandItems.of(made, sound.size());
+        return metadata.submit(new Command.AlterAcls(true, valid)).thenApply(created -> {
+            List<CommandResult.Item> items = CommandItems.of(created, valid.size());
             for (int i = 0; i < items.size(); i++) {
                 if (items.get(i).error() != Errors.DUPLICATE_RESOURCE) {
                     ApiError error = CommandItems.errorOf(items.get(i));
-                    asked.get(i).setErrorCode(error.error().code()).setErrorMessage(error.message());
+                    submitted.get(i).setErrorCode(error.error().code()).setErrorMessage(error.message());
                 }
             }
             return response;

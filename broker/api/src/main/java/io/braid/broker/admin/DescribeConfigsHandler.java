@@ -55,17 +55,17 @@ public final class DescribeConfigsHandler
             Caller caller, short version, DescribeConfigsRequestData request, ResponseMemory memory) {
         ClusterImage image = metadata.image();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        Map<Likeness, List<DescribeConfigsResourceResult>> told = new HashMap<>();
-        for (DescribeConfigsResource asked : request.resources()) {
+        Map<Likeness, List<DescribeConfigsResourceResult>> cache = new HashMap<>();
+        for (DescribeConfigsResource requested : request.resources()) {
             ConfigResource resource =
-                    new ConfigResource(ConfigResource.Type.forId(asked.resourceType()), asked.resourceName());
+                    new ConfigResource(ConfigResource.Type.forId(requested.resourceType()), requested.resourceName());
             Optional<ApiError> refusal = ConfigAccess.denied(
                             authorizer, caller, AclOperation.DESCRIBE_CONFIGS, resource)
                     .or(() -> configs.refusal(resource))
                     .or(() -> missing(image, resource));
             response.results()
-                    .add(refusal.map(error -> failed(asked, error))
-                            .orElseGet(() -> described(image, request, asked, resource, told, memory)));
+                    .add(refusal.map(error -> failed(requested, error))
+                            .orElseGet(() -> described(image, request, requested, resource, cache, memory)));
         }
         return CompletableFuture.completedFuture(response);
     }
@@ -73,7 +73,7 @@ public final class DescribeConfigsHandler
     @Override
     public DescribeConfigsResponseData failure(short version, DescribeConfigsRequestData request, Errors error) {
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        request.resources().forEach(asked -> response.results().add(failed(asked, new ApiError(error, null))));
+        request.resources().forEach(requested -> response.results().add(failed(requested, new ApiError(error, null))));
         return response;
     }
 
@@ -91,22 +91,23 @@ public final class DescribeConfigsHandler
     private DescribeConfigsResult described(
             ClusterImage image,
             DescribeConfigsRequestData request,
-            DescribeConfigsResource asked,
+            DescribeConfigsResource requested,
             ConfigResource resource,
-            Map<Likeness, List<DescribeConfigsResourceResult>> told,
+            Map<Likeness, List<DescribeConfigsResourceResult>> cache,
             ResponseMemory memory) {
-        Set<String> keys = asked.configurationKeys() == null ? Set.of() : new HashSet<>(asked.configurationKeys());
+        Set<String> keys =
+                requested.configurationKeys() == null ? Set.of() : new HashSet<>(requested.configurationKeys());
         boolean topic = resource.type() == ConfigResource.Type.TOPIC
                 && RuleName.prefix(resource).isEmpty();
         List<DescribeConfigsResourceResult> entries = topic
-                ? told.computeIfAbsent(
+                ? cache.computeIfAbsent(
                         new Likeness(
                                 ConfigPlace.of(resource).in(image), TopicCreator.rules(image, resource.name()), keys),
-                        likeness -> entries(image, request, resource, keys, memory))
+                        cacheKey -> entries(image, request, resource, keys, memory))
                 : entries(image, request, resource, keys, memory);
         return new DescribeConfigsResult()
-                .setResourceType(asked.resourceType())
-                .setResourceName(asked.resourceName())
+                .setResourceType(requested.resourceType())
+                .setResourceName(requested.resourceName())
                 .setErrorMessage(null)
                 .setConfigs(entries);
     }
@@ -156,10 +157,10 @@ public final class DescribeConfigsHandler
         return unset || entry.isSensitive() ? null : value;
     }
 
-    private static DescribeConfigsResult failed(DescribeConfigsResource asked, ApiError error) {
+    private static DescribeConfigsResult failed(DescribeConfigsResource requested, ApiError error) {
         return new DescribeConfigsResult()
-                .setResourceType(asked.resourceType())
-                .setResourceName(asked.resourceName())
+                .setResourceType(requested.resourceType())
+                .setResourceName(requested.resourceName())
                 .setErrorCode(error.error().code())
                 .setErrorMessage(error.messageWithFallback())
                 .setConfigs(List.of());

@@ -91,8 +91,8 @@ public final class DescribeLogDirsHandler
     /** Returns the requested partitions that have a replica on this broker, by shard. */
     private Map<Integer, List<Partition>> askedFor(ClusterImage image, DescribeLogDirsRequestData request) {
         Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
-        request.topics().forEach(asked -> image.topic(asked.topic()).ifPresent(topic -> {
-            for (int partition : asked.partitions()) {
+        request.topics().forEach(requested -> image.topic(requested.topic()).ifPresent(topic -> {
+            for (int partition : requested.partitions()) {
                 if (partition < 0 || partition >= topic.partitionCount()) {
                     continue;
                 }
@@ -122,11 +122,11 @@ public final class DescribeLogDirsHandler
                             .setUsableBytes(directory.usableBytes()));
         }
         wanted.forEach((shard, partitions) -> {
-            Map<String, DescribeLogDirsTopic> here = topics.get(logDirs.directoryOf(shard));
+            Map<String, DescribeLogDirsTopic> local = topics.get(logDirs.directoryOf(shard));
             Map<Partition, Stored> found = new HashMap<>();
             stored.get(shard).join().forEach(each -> found.put(each.partition(), each));
             partitions.forEach(each -> found.putIfAbsent(each, new Stored(each, 0, 0, 0)));
-            found.values().forEach(each -> add(here, image, each));
+            found.values().forEach(each -> add(local, image, each));
         });
         for (int i = 0; i < topics.size(); i++) {
             List<DescribeLogDirsTopic> sorted = new ArrayList<>(topics.get(i).values());

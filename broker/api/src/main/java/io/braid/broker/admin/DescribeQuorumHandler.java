@@ -114,12 +114,12 @@ public final class DescribeQuorumHandler
      * Both timestamps are the leader's last contact with the replica, because the last caught-up time is not tracked.
      */
     private ReplicaState replica(int nodeId, long logEndIndex, long silentMs) {
-        long heardMs = silentMs < 0 ? -1 : nowMs.getAsLong() - silentMs;
+        long lastContactMs = silentMs < 0 ? -1 : nowMs.getAsLong() - silentMs;
         return new ReplicaState()
                 .setReplicaId(nodeId)
                 .setLogEndOffset(logEndIndex)
-                .setLastFetchTimestamp(heardMs)
-                .setLastCaughtUpTimestamp(heardMs);
+                .setLastFetchTimestamp(lastContactMs)
+                .setLastCaughtUpTimestamp(lastContactMs);
     }
 
     private static Node node(QuorumInfo.VoterInfo voter) {

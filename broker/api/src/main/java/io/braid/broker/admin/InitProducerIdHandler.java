@@ -53,9 +53,9 @@ public final class InitProducerIdHandler
     @Override
     public InitProducerIdResponseData failure(short version, InitProducerIdRequestData request, Errors error) {
         boolean knowsFenced = version >= FIRST_VERSION_WITH_FENCED;
-        Errors told = error == Errors.PRODUCER_FENCED && !knowsFenced ? Errors.INVALID_PRODUCER_EPOCH : error;
+        Errors reported = error == Errors.PRODUCER_FENCED && !knowsFenced ? Errors.INVALID_PRODUCER_EPOCH : error;
         return new InitProducerIdResponseData()
-                .setErrorCode(told.code())
+                .setErrorCode(reported.code())
                 .setProducerId(RecordBatch.NO_PRODUCER_ID)
                 .setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
     }

@@ -72,12 +72,12 @@ public final class ListConfigResourcesHandler
         if (version == 0) {
             return EnumSet.of(ConfigResource.Type.CLIENT_METRICS);
         }
-        List<Byte> asked = request.resourceTypes();
-        if (asked.isEmpty()) {
+        List<Byte> requested = request.resourceTypes();
+        if (requested.isEmpty()) {
             return ALL;
         }
         Set<ConfigResource.Type> types = EnumSet.noneOf(ConfigResource.Type.class);
-        asked.stream()
+        requested.stream()
                 .filter(id -> id != ClusterImage.PREFIX_RULE_RESOURCE)
                 .forEach(id -> types.add(ConfigResource.Type.forId(id)));
         return types;

@@ -106,13 +106,14 @@ public final class ResourceConfigs {
     }
 
     /** Cross-validates the individually valid configs that result from a change, and returns the error, if any. */
-    Optional<ApiError> invalidTogether(ClusterImage image, ConfigResource resource, Map<String, String> then) {
+    Optional<ApiError> invalidTogether(ClusterImage image, ConfigResource resource, Map<String, String> resulting) {
         DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
         return switch (resource.type()) {
             case TOPIC ->
-                topics.checkTogether(overrides(image, resource, then), dynamic).flatMap(ResourceConfigs::invalidConfig);
+                topics.checkTogether(overrides(image, resource, resulting), dynamic)
+                        .flatMap(ResourceConfigs::invalidConfig);
             case BROKER ->
-                brokers.checkTogether(brokerConfigs(dynamic, resource, then))
+                brokers.checkTogether(brokerConfigs(dynamic, resource, resulting))
                         .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
             default -> Optional.empty();
         };

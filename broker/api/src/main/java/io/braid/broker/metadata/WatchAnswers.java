@@ -53,16 +53,16 @@ public final class WatchAnswers {
             ClusterImage image,
             MetadataWatchRequest request,
             Optional<WatchHistory.Difference> difference) {
-        Set<String> told = new LinkedHashSet<>(request.added());
+        Set<String> included = new LinkedHashSet<>(request.added());
         List<String> visible = visible(caller, request.known());
         if (difference.isEmpty()) {
-            told.addAll(request.known());
+            included.addAll(request.known());
         } else {
-            visible.stream().filter(difference.get().topics()::contains).forEach(told::add);
+            visible.stream().filter(difference.get().topics()::contains).forEach(included::add);
         }
-        List<MetadataWatchResponse.Topic> topics = new ArrayList<>(told.size());
-        List<String> described = new ArrayList<>(told.size());
-        for (String name : told) {
+        List<MetadataWatchResponse.Topic> topics = new ArrayList<>(included.size());
+        List<String> described = new ArrayList<>(included.size());
+        for (String name : included) {
             MetadataWatchResponse.Topic topic = topic(caller, image, name);
             topics.add(topic);
             if (topic.error() == Errors.NONE) {
@@ -70,14 +70,14 @@ public final class WatchAnswers {
             }
         }
         List<MetadataWatchResponse.Broker> brokers = new ArrayList<>();
-        List<Integer> brokersGone = new ArrayList<>();
+        List<Integer> removedBrokers = new ArrayList<>();
         if (difference.isEmpty()) {
             image.brokers().forEach(broker -> reached(caller, broker).ifPresent(brokers::add));
         } else {
             for (int id : new TreeSet<>(difference.get().brokers())) {
                 image.broker(id)
                         .flatMap(broker -> reached(caller, broker))
-                        .ifPresentOrElse(brokers::add, () -> brokersGone.add(id));
+                        .ifPresentOrElse(brokers::add, () -> removedBrokers.add(id));
             }
         }
         return new MetadataWatchResponse(
@@ -85,7 +85,7 @@ public final class WatchAnswers {
                 difference.isEmpty(),
                 image.clusterId(),
                 brokers,
-                brokersGone,
+                removedBrokers,
                 shards(image, visible, WatchScope.of(image, described), difference),
                 topics);
     }
@@ -110,12 +110,12 @@ public final class WatchAnswers {
     /**
      * Returns all shards of the topics in the response, and the changed shards of the other watched topics.
      *
-     * @param told the shards of the topics in the response
+     * @param included the shards of the topics in the response
      */
     private static List<MetadataWatchResponse.Shard> shards(
-            ClusterImage image, List<String> known, WatchScope told, Optional<WatchHistory.Difference> difference) {
+            ClusterImage image, List<String> known, WatchScope included, Optional<WatchHistory.Difference> difference) {
         List<MetadataWatchResponse.Shard> shards = new ArrayList<>();
-        told.forEach(id -> image.shard(id).ifPresent(shard -> shards.add(shard(image, shard))));
+        included.forEach(id -> image.shard(id).ifPresent(shard -> shards.add(shard(image, shard))));
         if (difference.isEmpty()
                 || (difference.get().shards().isEmpty()
                         && difference.get().brokers().isEmpty())) {
@@ -123,7 +123,7 @@ public final class WatchAnswers {
         }
         WatchHistory.Difference changed = difference.get();
         WatchScope.of(image, known).forEach(id -> {
-            if (!told.contains(id)) {
+            if (!included.contains(id)) {
                 image.shard(id)
                         .filter(shard -> changed.shards().contains(id) || isLedByOneOf(changed.brokers(), shard))
                         .ifPresent(shard -> shards.add(shard(image, shard)));

@@ -136,8 +136,8 @@ public final class WatchHandler implements ApiHandler {
         WatchHistory.State state = state(request);
         ClusterImage image = state.image();
         int waitMs = Math.min(request.maxWaitMs(), WatchApi.MAX_WAIT_MS);
-        boolean behind = request.afterVersion() > image.version();
-        if (behind) {
+        boolean lagging = request.afterVersion() > image.version();
+        if (lagging) {
             waitMs = Math.min(waitMs, LAG_WAIT_MS);
         }
         if (waitMs == 0 || !request.added().isEmpty() || stopped || isNews(ctx, state)) {
@@ -151,10 +151,10 @@ public final class WatchHandler implements ApiHandler {
 
     private Watcher watcher(ConnectionState connection) {
         return connection.get(Watcher.class).orElseGet(() -> {
-            Watcher made = new Watcher(connection);
-            connection.put(made);
-            connection.onClose(made::end);
-            return made;
+            Watcher created = new Watcher(connection);
+            connection.put(created);
+            connection.onClose(created::end);
+            return created;
         });
     }
 

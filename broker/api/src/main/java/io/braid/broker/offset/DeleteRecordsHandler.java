@@ -47,17 +47,17 @@ public final class DeleteRecordsHandler
     @Override
     public CompletableFuture<DeleteRecordsResponseData> answer(
             Caller caller, short version, DeleteRecordsRequestData request) {
-        List<PartitionLookup.Asked<Long>> asked = new ArrayList<>();
+        List<PartitionLookup.Asked<Long>> requested = new ArrayList<>();
         for (DeleteRecordsRequestData.DeleteRecordsTopic topic : request.topics()) {
             for (DeleteRecordsRequestData.DeleteRecordsPartition p : topic.partitions()) {
-                asked.add(new PartitionLookup.Asked<>(topic.name(), p.partitionIndex(), -1, p.offset()));
+                requested.add(new PartitionLookup.Asked<>(topic.name(), p.partitionIndex(), -1, p.offset()));
             }
         }
-        lookup.locate(asked, caller, AclOperation.DELETE);
+        lookup.locate(requested, caller, AclOperation.DELETE);
         List<CompletableFuture<Outcome>> outcomes =
-                asked.stream().map(this::delete).toList();
+                requested.stream().map(this::delete).toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new));
-        return Deadline.within(request.timeoutMs(), all).handle((done, late) -> response(asked, outcomes));
+        return Deadline.within(request.timeoutMs(), all).handle((done, late) -> response(requested, outcomes));
     }
 
     private CompletableFuture<Outcome> delete(PartitionLookup.Asked<Long> partition) {
@@ -101,11 +101,11 @@ public final class DeleteRecordsHandler
     }
 
     private static DeleteRecordsResponseData response(
-            List<PartitionLookup.Asked<Long>> asked, List<CompletableFuture<Outcome>> outcomes) {
+            List<PartitionLookup.Asked<Long>> requested, List<CompletableFuture<Outcome>> outcomes) {
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
-        for (int i = 0; i < asked.size(); i++) {
+        for (int i = 0; i < requested.size(); i++) {
             Outcome outcome = outcomes.get(i).getNow(Outcome.refused(Errors.REQUEST_TIMED_OUT));
-            add(response, asked.get(i).topic, asked.get(i).partition, outcome);
+            add(response, requested.get(i).topic, requested.get(i).partition, outcome);
         }
         return response;
     }

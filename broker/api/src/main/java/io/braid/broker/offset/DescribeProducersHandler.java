@@ -35,23 +35,24 @@ public final class DescribeProducersHandler
     @Override
     public CompletableFuture<DescribeProducersResponseData> answer(
             Caller caller, short version, DescribeProducersRequestData request) {
-        List<PartitionLookup.Asked<String>> asked = new ArrayList<>();
+        List<PartitionLookup.Asked<String>> requested = new ArrayList<>();
         request.topics().forEach(topic -> {
             String invalid = whyInvalid(topic.name());
             topic.partitionIndexes()
-                    .forEach(p -> asked.add(new PartitionLookup.Asked<>(topic.name(), p, NO_EPOCH, invalid)));
+                    .forEach(p -> requested.add(new PartitionLookup.Asked<>(topic.name(), p, NO_EPOCH, invalid)));
         });
         Map<PartitionLookup.Asked<String>, ProducerDescriptions.Known> producers = new ConcurrentHashMap<>();
         CompletableFuture<DescribeProducersResponseData> answer = new CompletableFuture<>();
         lookup.look(
-                asked,
+                requested,
                 caller,
                 AclOperation.READ,
                 (snapshots, a) -> {
                     a.snapshot = snapshots.readable(a.topicId, a.partition, NO_EPOCH, null);
                     snapshots.producers(a.topicId, a.partition).ifPresent(known -> producers.put(a, known::newest));
                 },
-                () -> answer.completeAsync(() -> response(request, new ProducerDescriptions(asked, producers)), HERE));
+                () -> answer.completeAsync(
+                        () -> response(request, new ProducerDescriptions(requested, producers)), HERE));
         return answer;
     }
 

@@ -52,10 +52,10 @@ public final class ListOffsetsHandler implements ApiHandler {
     public void handle(RequestContext ctx) {
         ListOffsetsRequestData request = (ListOffsetsRequestData) ctx.body();
         List<PartitionLookup.Asked<Wanted>> asked = requestedPartitions(request, ctx.apiVersion());
-        List<PartitionLookup.Asked<Wanted>> sound =
+        List<PartitionLookup.Asked<Wanted>> valid =
                 asked.stream().filter(a -> a.error == Errors.NONE).toList();
         lookup.look(
-                sound,
+                valid,
                 Caller.of(ctx),
                 AclOperation.DESCRIBE,
                 ctx.confined(

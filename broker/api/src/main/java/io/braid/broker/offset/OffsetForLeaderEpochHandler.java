@@ -31,19 +31,19 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
     @Override
     public void handle(RequestContext ctx) {
         OffsetForLeaderEpochRequestData request = (OffsetForLeaderEpochRequestData) ctx.body();
-        List<PartitionLookup.Asked<Integer>> asked = new ArrayList<>();
+        List<PartitionLookup.Asked<Integer>> requested = new ArrayList<>();
         for (OffsetForLeaderEpochRequestData.OffsetForLeaderTopic topic : request.topics()) {
             for (OffsetForLeaderEpochRequestData.OffsetForLeaderPartition p : topic.partitions()) {
-                asked.add(new PartitionLookup.Asked<>(
+                requested.add(new PartitionLookup.Asked<>(
                         topic.topic(), p.partition(), p.currentLeaderEpoch(), p.leaderEpoch()));
             }
         }
-        lookup.look(asked, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> ctx.reply(answer(asked))));
+        lookup.look(requested, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> ctx.reply(answer(requested))));
     }
 
-    private static OffsetForLeaderEpochResponseData answer(List<PartitionLookup.Asked<Integer>> asked) {
+    private static OffsetForLeaderEpochResponseData answer(List<PartitionLookup.Asked<Integer>> requested) {
         OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
-        for (PartitionLookup.Asked<Integer> a : asked) {
+        for (PartitionLookup.Asked<Integer> a : requested) {
             OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult topic =
                     response.topics().find(a.topic);
             if (topic == null) {

@@ -72,13 +72,13 @@ public final class PartitionLookup {
     /** Captures the state that a request needs from one partition. Called on the shard's thread. */
     @FunctionalInterface
     interface Taking<T> {
-        void take(Shards.Snapshots snapshots, Asked<T> asked);
+        void take(Shards.Snapshots snapshots, Asked<T> requested);
     }
 
     /** Sets each partition's shard or error. Callable from any thread. */
-    <T> void locate(List<Asked<T>> asked, Caller caller, AclOperation operation) {
+    <T> void locate(List<Asked<T>> requested, Caller caller, AclOperation operation) {
         ClusterImage now = metadata.image();
-        for (Asked<T> a : asked) {
+        for (Asked<T> a : requested) {
             Optional<TopicImage> topic = now.topic(a.topic);
             if (!authorizer.allowsOnTopic(caller, operation, a.topic)) {
                 a.error = Errors.TOPIC_AUTHORIZATION_FAILED;
@@ -98,8 +98,8 @@ public final class PartitionLookup {
      * Locates the partitions, takes their snapshots as the leader, and runs {@code then} on a reader thread. Callable
      * from any thread.
      */
-    <T> void look(List<Asked<T>> asked, Caller caller, AclOperation operation, Runnable then) {
-        look(asked, caller, operation, this::takeAsLeader, then);
+    <T> void look(List<Asked<T>> requested, Caller caller, AclOperation operation, Runnable then) {
+        look(requested, caller, operation, this::takeAsLeader, then);
     }
 
     private <T> void takeAsLeader(Shards.Snapshots snapshots, Asked<T> a) {
@@ -107,24 +107,24 @@ public final class PartitionLookup {
     }
 
     /** Like the other overload, but {@code taking} captures the state, which must include the snapshot. */
-    <T> void look(List<Asked<T>> asked, Caller caller, AclOperation operation, Taking<T> taking, Runnable then) {
-        locate(asked, caller, operation);
-        if (isAhead(asked, metadata.image())) {
-            var unused = metadata.awaitImage(image -> !isAhead(asked, image), LeaderEpochs.MAX_WAIT_MS)
-                    .thenRun(() -> takeSnapshots(asked, taking, then));
+    <T> void look(List<Asked<T>> requested, Caller caller, AclOperation operation, Taking<T> taking, Runnable then) {
+        locate(requested, caller, operation);
+        if (isAhead(requested, metadata.image())) {
+            var unused = metadata.awaitImage(image -> !isAhead(requested, image), LeaderEpochs.MAX_WAIT_MS)
+                    .thenRun(() -> takeSnapshots(requested, taking, then));
         } else {
-            takeSnapshots(asked, taking, then);
+            takeSnapshots(requested, taking, then);
         }
     }
 
-    private static boolean isAhead(List<? extends Asked<?>> asked, ClusterImage image) {
-        return asked.stream()
+    private static boolean isAhead(List<? extends Asked<?>> requested, ClusterImage image) {
+        return requested.stream()
                 .anyMatch(a -> a.error == Errors.NONE && LeaderEpochs.isAhead(a.currentLeaderEpoch, image, a.shardId));
     }
 
-    private <T> void takeSnapshots(List<Asked<T>> asked, Taking<T> taking, Runnable then) {
+    private <T> void takeSnapshots(List<Asked<T>> requested, Taking<T> taking, Runnable then) {
         Map<Integer, List<Asked<T>>> byShard = new LinkedHashMap<>();
-        for (Asked<T> a : asked) {
+        for (Asked<T> a : requested) {
             if (a.error == Errors.NONE) {
                 byShard.computeIfAbsent(a.shardId, id -> new ArrayList<>()).add(a);
             }
@@ -143,7 +143,7 @@ public final class PartitionLookup {
                 },
                 () -> {
                     if (left.decrementAndGet() == 0) {
-                        asked.forEach(PartitionLookup::settle);
+                        requested.forEach(PartitionLookup::settle);
                         readers.execute(then);
                     }
                 }));

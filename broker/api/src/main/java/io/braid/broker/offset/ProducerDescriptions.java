@@ -29,24 +29,24 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
         List<Producer> newest(int max) throws IOException;
     }
 
-    private final Iterator<PartitionLookup.Asked<String>> asked;
+    private final Iterator<PartitionLookup.Asked<String>> requested;
     private final Map<PartitionLookup.Asked<String>, Known> producers;
     private int described;
 
     /**
-     * @param asked the partitions, whose request data is the error message for an invalid topic name, or ""
+     * @param requested the partitions, whose request data is the error message for an invalid topic name, or ""
      * @param producers the producers of each partition that has any
      */
     ProducerDescriptions(
-            List<PartitionLookup.Asked<String>> asked, Map<PartitionLookup.Asked<String>, Known> producers) {
-        this.asked = asked.iterator();
+            List<PartitionLookup.Asked<String>> requested, Map<PartitionLookup.Asked<String>, Known> producers) {
+        this.requested = requested.iterator();
         this.producers = producers;
     }
 
     /** Describes the next partition, which has this index. */
     @Override
     public PartitionResponse apply(int partition) {
-        PartitionLookup.Asked<String> next = asked.next();
+        PartitionLookup.Asked<String> next = requested.next();
         if (!next.request.isEmpty()) {
             return failed(partition, Errors.INVALID_TOPIC_EXCEPTION, next.request);
         }

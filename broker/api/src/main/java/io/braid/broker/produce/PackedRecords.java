@@ -15,15 +15,15 @@ final class PackedRecords {
     private static final ThreadLocal<ByteBuffer> WINDOWS =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(WINDOW_BYTES));
 
-    private final InputStream unpacking;
+    private final InputStream decompressed;
     private final int maxRecordBytes;
     private final byte[] unpacked = new byte[WINDOW_BYTES];
     private final ByteBuffer window = WINDOWS.get().clear().limit(0);
     private long unpackedBytes;
 
-    PackedRecords(InputStream unpacking, int maxRecordBytes) {
+    PackedRecords(InputStream decompressed, int maxRecordBytes) {
         this.maxRecordBytes = maxRecordBytes;
-        this.unpacking = unpacking;
+        this.decompressed = decompressed;
     }
 
     /** @throws InvalidRecordException if there are not exactly {@code count} records, or they are too large */
@@ -112,7 +112,7 @@ final class PackedRecords {
         window.compact();
         int read = 0;
         while (window.position() < bytes && read >= 0) {
-            read = unpacking.read(unpacked, 0, window.remaining());
+            read = decompressed.read(unpacked, 0, window.remaining());
             window.put(unpacked, 0, Math.max(0, read));
             unpackedBytes += Math.max(0, read);
         }

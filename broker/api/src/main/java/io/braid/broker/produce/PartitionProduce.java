@@ -62,9 +62,9 @@ final class PartitionProduce {
         return shardId;
     }
 
-    void refuse(Errors why, String sentence) {
+    void refuse(Errors why, String text) {
         error = why;
-        message = sentence;
+        message = text;
     }
 
     boolean mustUnpack() {

@@ -102,10 +102,10 @@ public final class ProduceHandler implements ApiHandler {
         ProduceRequestData request = (ProduceRequestData) ctx.body();
         List<TopicProduce> topics = new ArrayList<>(request.topicData().size());
         boolean mustUnpack = false;
-        Errors refusedAsAWhole = refusal(ctx, request);
+        Errors requestError = refusal(ctx, request);
         ClusterImage now = image.get();
         for (ProduceRequestData.TopicProduceData sent : request.topicData()) {
-            TopicProduce topic = route(ctx, now, sent, refusedAsAWhole);
+            TopicProduce topic = route(ctx, now, sent, requestError);
             topics.add(topic);
             for (PartitionProduce p : topic.partitions()) {
                 mustUnpack |= p.mustUnpack();
@@ -119,9 +119,9 @@ public final class ProduceHandler implements ApiHandler {
             return;
         }
         CheckingQueue checking = queue.orElseGet(() -> {
-            CheckingQueue made = new CheckingQueue(ctx.connection().eventLoop(), checkers);
-            ctx.connection().put(made);
-            return made;
+            CheckingQueue created = new CheckingQueue(ctx.connection().eventLoop(), checkers);
+            ctx.connection().put(created);
+            return created;
         });
         checking.check(() -> check(ctx, topics, allAcks), ctx.confined(() -> append(ctx, now, topics, allAcks)), e -> {
             LOG.error("event=produce_check_failed {}", ctx.connection(), e);
@@ -149,11 +149,11 @@ public final class ProduceHandler implements ApiHandler {
     }
 
     private TopicProduce route(
-            RequestContext ctx, ClusterImage now, ProduceRequestData.TopicProduceData sent, Errors refusedAsAWhole) {
+            RequestContext ctx, ClusterImage now, ProduceRequestData.TopicProduceData sent, Errors requestError) {
         boolean byId = ctx.apiVersion() >= FIRST_VERSION_WITH_IDS;
         Optional<TopicImage> topic = byId ? now.topic(sent.topicId()) : now.topic(sent.name());
         String name = topic.map(TopicImage::name).orElse(sent.name());
-        Errors error = refusedAsAWhole;
+        Errors error = requestError;
         String message = null;
         // A client without WRITE permission must not learn whether the topic exists.
         boolean named = topic.isPresent() || !byId;

@@ -100,9 +100,9 @@ final class RecordScan {
     }
 
     private void readPacked(ByteBuffer payload, CompressionType codec, int count, int maxRecordBytes) {
-        try (InputStream unpacking =
+        try (InputStream decompressed =
                 Decompression.open(codec, payload, Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
-            new PackedRecords(unpacking, maxRecordBytes).readInto(this, count);
+            new PackedRecords(decompressed, maxRecordBytes).readInto(this, count);
         } catch (DecompressionLimitException e) {
             throw new InvalidRecordException(e.getMessage(), e);
         } catch (InvalidRecordException e) {

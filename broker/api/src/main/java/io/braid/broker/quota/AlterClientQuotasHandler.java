@@ -48,16 +48,16 @@ public final class AlterClientQuotasHandler
         }
         AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
         List<ConfigChange> changes = new ArrayList<>();
-        List<AlterClientQuotasResponseData.EntryData> asked = new ArrayList<>();
+        List<AlterClientQuotasResponseData.EntryData> submitted = new ArrayList<>();
         for (EntryData entry : request.entries()) {
             AlterClientQuotasResponseData.EntryData result = result(entry, ApiError.NONE);
             response.entries().add(result);
-            String fault = fault(entry, metadata.image().metadataVersion());
-            if (fault.isEmpty()) {
+            String problem = fault(entry, metadata.image().metadataVersion());
+            if (problem.isEmpty()) {
                 changes.add(change(entry));
-                asked.add(result);
+                submitted.add(result);
             } else {
-                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(fault);
+                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(problem);
             }
         }
         if (changes.isEmpty()) {
@@ -65,12 +65,13 @@ public final class AlterClientQuotasHandler
         }
         return metadata.submit(new Command.AlterConfigs(changes, request.validateOnly()))
                 .thenApply(done -> {
-                    for (int i = 0; i < asked.size(); i++) {
+                    for (int i = 0; i < submitted.size(); i++) {
                         CommandResult.Item item = done.ok() ? done.items().get(i) : null;
                         Errors error = item == null ? done.error() : item.error();
                         String message = item == null ? done.message() : item.message();
                         if (error != Errors.NONE) {
-                            asked.get(i)
+                            submitted
+                                    .get(i)
                                     .setErrorCode(error.code())
                                     .setErrorMessage(message.isEmpty() ? error.message() : message);
                         }
@@ -135,9 +136,9 @@ public final class AlterClientQuotasHandler
             if (!keys.add(op.key())) {
                 return "Duplicate quota key " + op.key();
             }
-            String fault = op.remove() ? "" : QuotaKey.fault(op.key(), op.value(), entity);
-            if (!fault.isEmpty()) {
-                return fault;
+            String problem = op.remove() ? "" : QuotaKey.fault(op.key(), op.value(), entity);
+            if (!problem.isEmpty()) {
+                return problem;
             }
             if (!op.remove()
                     && op.key().equals(QuotaKey.STORED_BYTES.key())

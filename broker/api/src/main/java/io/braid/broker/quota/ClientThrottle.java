@@ -63,11 +63,11 @@ public final class ClientThrottle implements RequestHandler {
         } else if (accounts.uses(QuotaKey.CONTROLLER_MUTATION_RATE) && TopicMutations.changesTopics(request)) {
             usage.mutate(TopicMutations.of(request.body(), metadata.get()));
         }
-        boolean behindOthers = request.connection()
+        boolean queued = request.connection()
                 .get(ThrottledConnection.class)
                 .filter(ThrottledConnection::holdsRequests)
                 .isPresent();
-        if (behindOthers || usage.admissionMs() > 0) {
+        if (queued || usage.admissionMs() > 0) {
             throttled(request.connection()).hold(usage);
         } else {
             serve(usage);

@@ -32,9 +32,9 @@ final class StoredTotals {
      * @return empty if a report is missing or too old
      */
     Optional<Map<String, Long>> of(Set<Integer> brokers, long nowMs) {
-        Set<Integer> gone = new HashSet<>(reports.keySet());
-        gone.removeAll(brokers);
-        gone.forEach(this::forget);
+        Set<Integer> removed = new HashSet<>(reports.keySet());
+        removed.removeAll(brokers);
+        removed.forEach(this::forget);
         boolean complete = reports.size() == brokers.size()
                 && reports.values().stream().allMatch(report -> nowMs - report.atMs() <= OLD_MS);
         return complete ? Optional.of(Map.copyOf(sums)) : Optional.empty();

@@ -61,22 +61,22 @@ public final class CreatePartitionsHandler
             }
         });
         Map<String, ApiError> refused = new LinkedHashMap<>();
-        List<Command.NewPartitions> sound = new ArrayList<>();
+        List<Command.NewPartitions> valid = new ArrayList<>();
         for (CreatePartitionsTopic topic : request.topics()) {
             Optional<ApiError> refusal = repeated.contains(topic.name())
                     ? error(Errors.INVALID_REQUEST, "Duplicate topic name.")
                     : refusal(caller, image, topic);
             refusal.ifPresentOrElse(
                     error -> refused.put(topic.name(), error),
-                    () -> sound.add(new Command.NewPartitions(topic.name(), topic.count())));
+                    () -> valid.add(new Command.NewPartitions(topic.name(), topic.count())));
         }
-        if (sound.isEmpty()) {
-            return CompletableFuture.completedFuture(response(refused, sound, List.of()));
+        if (valid.isEmpty()) {
+            return CompletableFuture.completedFuture(response(refused, valid, List.of()));
         }
         return Deadline.within(
                         request.timeoutMs(),
-                        metadata.submit(new Command.CreatePartitions(sound, request.validateOnly())))
-                .thenApplyAsync(result -> response(refused, sound, CommandItems.of(result, sound.size())), background);
+                        metadata.submit(new Command.CreatePartitions(valid, request.validateOnly())))
+                .thenApplyAsync(result -> response(refused, valid, CommandItems.of(result, valid.size())), background);
     }
 
     @Override
@@ -141,10 +141,10 @@ public final class CreatePartitionsHandler
     }
 
     private static CreatePartitionsResponseData response(
-            Map<String, ApiError> refused, List<Command.NewPartitions> sound, List<CommandResult.Item> items) {
+            Map<String, ApiError> refused, List<Command.NewPartitions> valid, List<CommandResult.Item> items) {
         CreatePartitionsResponseData response = new CreatePartitionsResponseData();
-        for (int i = 0; i < sound.size(); i++) {
-            response.results().add(result(sound.get(i).topic(), CommandItems.errorOf(items.get(i))));
+        for (int i = 0; i < valid.size(); i++) {
+            response.results().add(result(valid.get(i).topic(), CommandItems.errorOf(items.get(i))));
         }
         refused.forEach((name, error) -> response.results().add(result(name, error)));
         return response;

@@ -72,17 +72,17 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
         DynamicConfigs dynamic = creator.dynamic(image);
         Set<String> repeated = repeatedNames(request);
         Map<String, ApiError> refused = new LinkedHashMap<>();
-        List<NewTopic> sound = new ArrayList<>();
+        List<NewTopic> valid = new ArrayList<>();
         for (CreatableTopic topic : request.topics()) {
             NewTopic planned = plan(image, dynamic, topic);
             Optional<ApiError> refusal = refusal(caller, topic.name(), repeated)
                     .or(() -> check.refusal(image, dynamic, topic))
                     .or(() -> views.refusal(caller, topic))
                     .or(() -> misplaced(image, topic, planned));
-            refusal.ifPresentOrElse(error -> refused.put(topic.name(), error), () -> sound.add(planned));
+            refusal.ifPresentOrElse(error -> refused.put(topic.name(), error), () -> valid.add(planned));
         }
-        return Deadline.within(request.timeoutMs(), creator.create(sound, request.validateOnly()))
-                .thenApplyAsync(items -> response(caller, version, image, refused, sound, items, memory), background);
+        return Deadline.within(request.timeoutMs(), creator.create(valid, request.validateOnly()))
+                .thenApplyAsync(items -> response(caller, version, image, refused, valid, items, memory), background);
     }
 
     @Override
@@ -151,14 +151,14 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
             short version,
             ClusterImage image,
             Map<String, ApiError> refused,
-            List<NewTopic> sound,
+            List<NewTopic> valid,
             List<CommandResult.Item> items,
             ResponseMemory memory) {
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         DynamicConfigs dynamic = creator.dynamic(image);
         Map<Described, List<CreatableTopicConfigs>> described = new HashMap<>();
-        for (int i = 0; i < sound.size(); i++) {
-            NewTopic topic = sound.get(i);
+        for (int i = 0; i < valid.size(); i++) {
+            NewTopic topic = valid.get(i);
             CommandResult.Item item = items.get(i);
             if (!item.ok()) {
                 response.topics().add(failed(topic.name(), CommandItems.errorOf(item)));

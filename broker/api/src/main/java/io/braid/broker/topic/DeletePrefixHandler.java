@@ -112,11 +112,11 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
                 refused += refusals;
                 return CompletableFuture.completedFuture(progress(""));
             }
-            int refusedHere = refusals;
+            int deniedInBatch = refusals;
             List<TopicRef> ids =
                     some.stream().map(topic -> TopicRef.of(topic.id())).toList();
             return metadata.submit(new Command.DeleteTopics(ids))
-                    .thenComposeAsync(result -> onDeleted(some, refusedHere, result), background);
+                    .thenComposeAsync(result -> onDeleted(some, deniedInBatch, result), background);
         }
 
         private boolean allows(AclOperation operation, String topic) {
@@ -124,7 +124,7 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
         }
 
         private CompletableFuture<DeletePrefixResponse> onDeleted(
-                List<TopicImage> some, int refusedHere, CommandResult result) {
+                List<TopicImage> some, int deniedInBatch, CommandResult result) {
             if (!result.ok()) {
                 return CompletableFuture.completedFuture(
                         deleted == 0 ? new DeletePrefixResponse(result.error()) : progress(after));
@@ -135,7 +135,7 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
                     partitions += some.get(i).partitionCount();
                 }
             }
-            refused += refusedHere;
+            refused += deniedInBatch;
             after = found.get(next - 1);
             if (next == found.size()) {
                 return CompletableFuture.completedFuture(progress(""));

@@ -33,8 +33,8 @@ public final class LedBytes {
         return from(prefix, TopicPlace.START, 0);
     }
 
-    private CompletableFuture<Long> from(String prefix, TopicPlace place, long before) {
-        TopicSumsRequest request = new TopicSumsRequest(prefix, "", true, place, TopicPlace.START);
+    private CompletableFuture<Long> from(String prefix, TopicPlace cursor, long before) {
+        TopicSumsRequest request = new TopicSumsRequest(prefix, "", true, cursor, TopicPlace.START);
         return sums.answer(ITSELF, PageApis.VERSION, request).thenCompose(page -> {
             long bytes =
                     before + page.sums().stream().mapToLong(TopicSum::bytes).sum();

@@ -63,12 +63,12 @@ public final class ListPartitionReassignmentsHandler
                 image.forEachTopic(
                         topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics, memory));
             } else {
-                for (ListPartitionReassignmentsTopics asked : request.topics()) {
-                    image.topic(asked.name())
+                for (ListPartitionReassignmentsTopics requested : request.topics()) {
+                    image.topic(requested.name())
                             .ifPresent(topic -> add(
                                     image,
                                     topic,
-                                    asked.partitionIndexes().stream()
+                                    requested.partitionIndexes().stream()
                                             .mapToInt(Integer::intValue)
                                             .filter(p -> p >= 0 && p < topic.partitionCount()),
                                     topics,

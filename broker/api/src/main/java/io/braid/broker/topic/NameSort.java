@@ -23,10 +23,10 @@ final class NameSort {
         new NameSort(names).sort(0, names.length, 0);
     }
 
-    /** Sorts a range whose names share their first {@code alike} characters. */
-    private void sort(int from, int to, int alike) {
+    /** Sorts a range whose names share their first {@code shared} characters. */
+    private void sort(int from, int to, int shared) {
         int count = to - from;
-        int common = count < FEW ? alike : common(from, to, alike);
+        int common = count < FEW ? shared : common(from, to, shared);
         int indexBits = Integer.SIZE - Integer.numberOfLeadingZeros(count);
         int characters = (Long.SIZE - 1 - indexBits) / CHARACTER_BITS;
         long[] keys = count < FEW ? new long[0] : keys(from, to, common, characters, indexBits);

@@ -46,11 +46,11 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         }
     }
 
-    /** Returns a copy with {@code gone} removed and {@code come} added. A name in both is retained. */
-    SortedNames with(Collection<String> gone, Collection<String> come) {
+    /** Returns a copy with {@code removed} removed and {@code added} added. A name in both is retained. */
+    SortedNames with(Collection<String> removed, Collection<String> added) {
         SortedMap<String, Boolean> changes = new TreeMap<>();
-        gone.forEach(name -> changes.put(name, false));
-        come.forEach(name -> changes.put(name, true));
+        removed.forEach(name -> changes.put(name, false));
+        added.forEach(name -> changes.put(name, true));
         if (changes.isEmpty()) {
             return this;
         }
@@ -59,14 +59,14 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         while (!changes.isEmpty()) {
             int at = blockOf(changes.firstKey());
             result.addAll(Arrays.asList(blocks).subList(next, Math.min(at, blocks.length)));
-            SortedMap<String, Boolean> here = at + 1 < blocks.length ? changes.headMap(blocks[at + 1][0]) : changes;
-            String[] changed = changed(at < blocks.length ? blocks[at] : new String[0], here);
+            SortedMap<String, Boolean> inBlock = at + 1 < blocks.length ? changes.headMap(blocks[at + 1][0]) : changes;
+            String[] changed = changed(at < blocks.length ? blocks[at] : new String[0], inBlock);
             if (changed.length > 2 * BLOCK) {
                 addTo(result, changed);
             } else if (changed.length > 0) {
                 result.add(changed);
             }
-            here.clear();
+            inBlock.clear();
             next = at + 1;
         }
         result.addAll(Arrays.asList(blocks).subList(Math.min(next, blocks.length), blocks.length));
@@ -107,8 +107,8 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
     /** Returns a view of the names with {@code prefix}, starting at {@code first}. Costs a binary search. */
     List<String> from(String prefix, String first) {
         int end = prefix.isEmpty() ? size() : position(prefix + Character.MAX_VALUE);
-        int begin = position(first.compareTo(prefix) > 0 ? first : prefix);
-        return subList(Math.min(begin, end), end);
+        int start = position(first.compareTo(prefix) > 0 ? first : prefix);
+        return subList(Math.min(start, end), end);
     }
 
     private int position(String name) {

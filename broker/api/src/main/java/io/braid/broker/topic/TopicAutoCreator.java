@@ -43,9 +43,9 @@ public final class TopicAutoCreator {
                 continue;
             }
             CompletableFuture<Errors> fresh = new CompletableFuture<>();
-            CompletableFuture<Errors> underWay = creating.putIfAbsent(name, fresh);
-            results.put(name, underWay == null ? fresh : underWay);
-            if (underWay == null) {
+            CompletableFuture<Errors> inFlight = creating.putIfAbsent(name, fresh);
+            results.put(name, inFlight == null ? fresh : inFlight);
+            if (inFlight == null) {
                 mine.put(name, fresh);
             }
         }

@@ -78,8 +78,8 @@ public final class TopicCreator {
             String name,
             int partitions,
             int replicationFactor,
-            Map<String, String> asked) {
-        Map<String, String> overrides = new TreeMap<>(asked);
+            Map<String, String> requested) {
+        Map<String, String> overrides = new TreeMap<>(requested);
         if (Topic.isInternal(name)) {
             // A manually created internal topic must not lose data such as committed offsets to time-based retention.
             overrides.putIfAbsent(TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_COMPACT);

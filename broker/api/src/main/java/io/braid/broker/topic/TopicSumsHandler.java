@@ -63,18 +63,18 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
 
     @Override
     public CompletableFuture<TopicSumsResponse> answer(Caller caller, short version, TopicSumsRequest request) {
-        Stretch stretch = new Stretch(metadata.image(), request);
-        TopicPlace next = stretch.walk(caller);
+        Stretch range = new Stretch(metadata.image(), request);
+        TopicPlace next = range.walk(caller);
         if (!request.stored()) {
-            return CompletableFuture.completedFuture(new TopicSumsResponse(stretch.sums, next));
+            return CompletableFuture.completedFuture(new TopicSumsResponse(range.sums, next));
         }
         List<CompletableFuture<List<Stored>>> stored = new ArrayList<>();
-        stretch.ledHere.forEach((shard, partitions) -> stored.add(logDirs.stored(shard, partitions)));
+        range.ledHere.forEach((shard, partitions) -> stored.add(logDirs.stored(shard, partitions)));
         return CompletableFuture.allOf(stored.toArray(CompletableFuture[]::new))
                 .thenApplyAsync(
                         done -> {
-                            stored.forEach(shard -> shard.join().forEach(stretch::add));
-                            return new TopicSumsResponse(stretch.sums, next);
+                            stored.forEach(shard -> shard.join().forEach(range::add));
+                            return new TopicSumsResponse(range.sums, next);
                         },
                         background);
     }
@@ -101,11 +101,11 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
 
         /** Counts topics and partitions, and returns the end of the range. */
         TopicPlace walk(Caller caller) {
-            TopicPlace begin = request.from();
+            TopicPlace start = request.from();
             TopicPlace end = request.end();
             int room = request.stored() ? MAX_PARTITIONS : MAX_TOPICS;
-            for (String name : names.of(image, request.prefix(), begin.topic())) {
-                int from = begin.firstPartitionOf(name);
+            for (String name : names.of(image, request.prefix(), start.topic())) {
+                int from = start.firstPartitionOf(name);
                 if (!end.isStart() && new TopicPlace(name, from).compareTo(end) >= 0) {
                     return TopicPlace.START;
                 }

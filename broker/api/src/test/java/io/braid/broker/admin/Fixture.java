@@ -139,8 +139,8 @@ public class Fixture implements MetadataSource {
     private static ApiMessage overTheWire(ApiMessage read, Object api, short version, ApiMessage answer) {
         ByteBuffer bytes = MessageUtil.toByteBufferAccessor(answer, version).buffer();
         read.read(new ByteBufferAccessor(bytes.duplicate()), version);
-        ByteBuffer again = MessageUtil.toByteBufferAccessor(read, version).buffer();
-        assertThat(again).as("%s version %s", api, version).isEqualTo(bytes);
+        ByteBuffer retry = MessageUtil.toByteBufferAccessor(read, version).buffer();
+        assertThat(retry).as("%s version %s", api, version).isEqualTo(bytes);
         return read;
     }
 

@@ -96,9 +96,9 @@ class PrefixRulesHandlerTest {
     void topicsAreCreatedWithSettingsOfTheirRules() {
         set("logs.*", "num.partitions", "6", "cleanup.policy", "compact");
 
-        CreatableTopicResult made = create("logs.a");
-        assertThat(made.numPartitions()).isEqualTo(6);
-        assertThat(made.configs())
+        CreatableTopicResult created = create("logs.a");
+        assertThat(created.numPartitions()).isEqualTo(6);
+        assertThat(created.configs())
                 .filteredOn(config -> config.name().equals("cleanup.policy"))
                 .extracting(CreatableTopicConfigs::value)
                 .containsExactly("compact");

@@ -180,9 +180,9 @@ class MetadataHandlerTest {
     void advertisesNoLeaderBeforeItAcceptsWrites() {
         TopicImage topic = cluster.create("orders", 2);
         int ready = topic.shardOf(1);
-        int[] asked = new int[1];
+        int[] requested = new int[1];
         cluster.readiness = (shard, epoch) -> {
-            asked[0]++;
+            requested[0]++;
             return shard == ready;
         };
 
@@ -196,7 +196,7 @@ class MetadataHandlerTest {
         cluster.readiness = ShardReadiness.ALWAYS;
         MetadataResponseTopic after = ask(13, named("orders")).topics().find("orders");
         assertThat(after.partitions().get(0).leaderId()).isEqualTo(1);
-        assertThat(asked[0]).isPositive();
+        assertThat(requested[0]).isPositive();
     }
 
     @Test

@@ -42,8 +42,8 @@ class WatchHandlerTest {
                 }
 
                 @Override
-                public void onImage(ImageListener told) {
-                    listener = told;
+                public void onImage(ImageListener targets) {
+                    listener = targets;
                 }
 
                 @Override

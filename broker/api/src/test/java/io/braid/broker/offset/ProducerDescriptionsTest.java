@@ -17,18 +17,18 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ProducerDescriptionsTest {
-    private final List<Asked<String>> asked = new ArrayList<>();
+    private final List<Asked<String>> requested = new ArrayList<>();
     private final Map<Asked<String>, Known> known = new HashMap<>();
 
     private Asked<String> ask(String whyInvalid) {
-        Asked<String> one = new Asked<>("topic", asked.size(), -1, whyInvalid);
-        asked.add(one);
+        Asked<String> one = new Asked<>("topic", requested.size(), -1, whyInvalid);
+        requested.add(one);
         return one;
     }
 
     private List<PartitionResponse> describe() {
-        ProducerDescriptions descriptions = new ProducerDescriptions(asked, known);
-        return asked.stream().map(one -> descriptions.apply(one.partition)).toList();
+        ProducerDescriptions descriptions = new ProducerDescriptions(requested, known);
+        return requested.stream().map(one -> descriptions.apply(one.partition)).toList();
     }
 
     private static Errors error(PartitionResponse partition) {

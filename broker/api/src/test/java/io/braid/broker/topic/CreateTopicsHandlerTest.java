@@ -113,11 +113,11 @@ class CreateTopicsHandlerTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("unsoundTopics")
     void rejectsInvalidTopicAndCreatesTheOther(
-            String why, Errors error, String inMessage, Consumer<CreatableTopic> fault) {
+            String why, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
         cluster.create("existing", 1);
         cluster.create("dotted.name", 1);
         CreatableTopic unsound = topic("unsound", 1, t -> {});
-        fault.accept(unsound);
+        problem.accept(unsound);
 
         Results results = create(7, unsound, topic("good", 1, t -> {}));
 
@@ -294,7 +294,7 @@ class CreateTopicsHandlerTest {
                         .setBrokerIds(List.of(brokers)));
     }
 
-    private static Arguments row(String why, Errors error, String inMessage, Consumer<CreatableTopic> fault) {
-        return Arguments.of(why, error, inMessage, fault);
+    private static Arguments row(String why, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
+        return Arguments.of(why, error, inMessage, problem);
     }
 }

@@ -34,15 +34,15 @@ class SortedNamesTest {
 
         for (int round = 0; round < 10; round++) {
             List<String> before = new ArrayList<>(model);
-            List<String> gone = some(before, random);
-            List<String> come = new ArrayList<>(some(gone, random)); // recreated under the same names
+            List<String> removed = some(before, random);
+            List<String> added = new ArrayList<>(some(removed, random)); // recreated under the same names
             for (int i = random.nextInt(3) * random.nextInt(1500); i > 0; i--) {
-                come.add(name(random));
+                added.add(name(random));
             }
-            gone.forEach(model::remove);
-            model.addAll(come);
+            removed.forEach(model::remove);
+            model.addAll(added);
 
-            SortedNames changed = names.with(gone, come);
+            SortedNames changed = names.with(removed, added);
 
             assertThat(changed).isEqualTo(List.copyOf(model));
             assertThat(names).isEqualTo(before);

@@ -170,15 +170,15 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     /**
-     * Passes the core to {@code look} if it is loaded, or the error to {@code otherwise}. Callable from any thread.
+     * Passes the core to {@code query} if it is loaded, or the error to {@code otherwise}. Callable from any thread.
      *
      * @param omitTooLarge whether a partition that does not fit in memory reports NOT_COORDINATOR, which listings
      *     skip
      */
-    public void inspect(boolean omitTooLarge, Consumer<C> look, Consumer<Errors> otherwise) {
+    public void inspect(boolean omitTooLarge, Consumer<C> query, Consumer<Errors> otherwise) {
         boolean submitted = log.run(partition, nowMs -> {
             if (phase == Phase.ACTIVE) {
-                look.accept(core);
+                query.accept(core);
             } else if (phase == Phase.TOO_LARGE && omitTooLarge) {
                 otherwise.accept(Errors.NOT_COORDINATOR);
             } else {
@@ -304,8 +304,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 partition,
                 error,
                 why);
-        boolean hopeless = error == Errors.CORRUPT_MESSAGE;
-        retryLater(hopeless ? Phase.FAILED : Phase.LOADING, nowMs + (hopeless ? RETRY_FAILED_MS : RETRY_MS));
+        boolean corrupt = error == Errors.CORRUPT_MESSAGE;
+        retryLater(corrupt ? Phase.FAILED : Phase.LOADING, nowMs + (corrupt ? RETRY_FAILED_MS : RETRY_MS));
     }
 
     private void retryLater(Phase meanwhile, long atMs) {
@@ -381,22 +381,22 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     private void compute(Computation<Q> computation) {
-        int begun = incarnation;
+        int startedIn = incarnation;
         background.execute(() -> {
             Q result;
             try {
                 result = computation.compute();
             } catch (RuntimeException | StackOverflowError e) {
                 LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
-                log.run(partition, nowMs -> ifStill(begun, () -> restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs)));
+                log.run(partition, nowMs -> ifStill(startedIn, () -> restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs)));
                 return;
             }
-            log.run(partition, nowMs -> ifStill(begun, () -> handle(result, nowMs)));
+            log.run(partition, nowMs -> ifStill(startedIn, () -> handle(result, nowMs)));
         });
     }
 
-    private void ifStill(int begun, Runnable step) {
-        if (begun == incarnation) {
+    private void ifStill(int startedIn, Runnable step) {
+        if (startedIn == incarnation) {
             step.run();
         }
     }
@@ -408,15 +408,15 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         account.setQueued(flightBytes + batches.sizeInBytes());
         if (!flushAsked) {
             flushAsked = true;
-            int begun = incarnation;
-            if (!log.run(partition, nowMs -> flush(begun, nowMs))) {
-                flush(begun, lastTickMs);
+            int startedIn = incarnation;
+            if (!log.run(partition, nowMs -> flush(startedIn, nowMs))) {
+                flush(startedIn, lastTickMs);
             }
         }
     }
 
-    private void flush(int begun, long nowMs) {
-        if (begun != incarnation || phase != Phase.ACTIVE) {
+    private void flush(int startedIn, long nowMs) {
+        if (startedIn != incarnation || phase != Phase.ACTIVE) {
             return;
         }
         flushAsked = false;
@@ -433,7 +433,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             flightBytes += flight.bytes;
             flights.add(flight);
             log.append(partition, taken.get(i), (error, baseOffset, nextOffset) -> {
-                if (begun == incarnation && phase == Phase.ACTIVE) {
+                if (startedIn == incarnation && phase == Phase.ACTIVE) {
                     guarded(() -> appended(error, baseOffset, nextOffset, nowMs));
                 }
             });

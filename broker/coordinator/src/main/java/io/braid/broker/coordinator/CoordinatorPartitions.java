@@ -48,19 +48,23 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private final String topicName;
     private final int nodeId;
     private final Supplier<ClusterImage> image;
-    private final Maker<C, R, Q> maker;
+    private final Maker<C, R, Q> factory;
     private final Map<Integer, CoordinatorPartition<C, R, Q>> led = new ConcurrentHashMap<>();
     private final CoordinatorTimer timer;
     private Uuid topicId = Uuid.ZERO_UUID;
 
     /** @param timer closed together with this object */
     public CoordinatorPartitions(
-            String topicName, CoordinatorTimer timer, int nodeId, Supplier<ClusterImage> image, Maker<C, R, Q> maker) {
+            String topicName,
+            CoordinatorTimer timer,
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Maker<C, R, Q> factory) {
         this.topicName = topicName;
         this.timer = timer;
         this.nodeId = nodeId;
         this.image = image;
-        this.maker = maker;
+        this.factory = factory;
         timer.every(TICK_MS, this::poll);
     }
 
@@ -84,16 +88,16 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             if (shard.leader() != nodeId) {
                 drop(p);
             } else if (!led.containsKey(p)) { // a leader that stays in a new epoch keeps its log
-                CoordinatorPartition<C, R, Q> made = maker.make(topic.get(), p);
-                led.put(p, made);
-                made.start();
+                CoordinatorPartition<C, R, Q> created = factory.make(topic.get(), p);
+                led.put(p, created);
+                created.start();
             }
         }
     }
 
     /** Runs an action on each partition that this broker leads. */
-    public void forEach(Consumer<CoordinatorPartition<C, R, Q>> told) {
-        led.values().forEach(told);
+    public void forEach(Consumer<CoordinatorPartition<C, R, Q>> action) {
+        led.values().forEach(action);
     }
 
     /** Returns the number of partitions that this broker leads. */
@@ -107,9 +111,9 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     }
 
     private void drop(int partition) {
-        CoordinatorPartition<C, R, Q> gone = led.remove(partition);
-        if (gone != null) {
-            gone.close();
+        CoordinatorPartition<C, R, Q> removed = led.remove(partition);
+        if (removed != null) {
+            removed.close();
         }
     }
 
@@ -124,9 +128,9 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             return;
         }
         int partition = CoordinatorTopic.partitionOf(request.key(), topic.get());
-        CoordinatorPartition<C, R, Q> here = led.get(partition);
-        if (here != null) {
-            here.submit(request);
+        CoordinatorPartition<C, R, Q> leading = led.get(partition);
+        if (leading != null) {
+            leading.submit(request);
         } else {
             boolean soon = now.shardOf(topic.get(), partition).leader() == nodeId;
             request.refuse(soon ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR);
@@ -134,23 +138,23 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     }
 
     /** Queries the core of every partition and concatenates the results. Fails if any core is unavailable. */
-    public <T> CompletableFuture<List<T>> inspectAll(Function<C, List<T>> look) {
-        return inspect(false, look);
+    public <T> CompletableFuture<List<T>> inspectAll(Function<C, List<T>> query) {
+        return inspect(false, query);
     }
 
     /**
      * Like {@link #inspectAll}, but omits partitions that do not fit in memory, so that an operator can find state to
      * delete.
      */
-    public <T> CompletableFuture<List<T>> inspectFitting(Function<C, List<T>> look) {
-        return inspect(true, look);
+    public <T> CompletableFuture<List<T>> inspectFitting(Function<C, List<T>> query) {
+        return inspect(true, query);
     }
 
-    private <T> CompletableFuture<List<T>> inspect(boolean omitTooLarge, Function<C, List<T>> look) {
+    private <T> CompletableFuture<List<T>> inspect(boolean omitTooLarge, Function<C, List<T>> query) {
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         for (CoordinatorPartition<C, R, Q> one : led.values()) {
             CompletableFuture<List<T>> part = new CompletableFuture<>();
-            one.inspect(omitTooLarge, core -> part.complete(look.apply(core)), error -> {
+            one.inspect(omitTooLarge, core -> part.complete(query.apply(core)), error -> {
                 if (error == Errors.NOT_COORDINATOR) {
                     part.complete(List.of()); // the partition has just moved to another broker
                 } else {

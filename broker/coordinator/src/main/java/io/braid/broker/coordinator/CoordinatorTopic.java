@@ -87,9 +87,9 @@ public final class CoordinatorTopic {
             return CompletableFuture.completedFuture(Errors.NONE);
         }
         CompletableFuture<Errors> mine = new CompletableFuture<>();
-        CompletableFuture<Errors> underWay = creating.compareAndExchange(null, mine);
-        if (underWay != null) {
-            return underWay;
+        CompletableFuture<Errors> inFlight = creating.compareAndExchange(null, mine);
+        if (inFlight != null) {
+            return inFlight;
         }
         NewTopic topic = new NewTopic(
                 Uuid.randomUuid(),
@@ -106,12 +106,12 @@ public final class CoordinatorTopic {
                             : result.error() != Errors.NONE
                                     ? result.error()
                                     : result.items().get(0).error();
-                    boolean there = error == Errors.NONE || error == Errors.TOPIC_ALREADY_EXISTS;
-                    if (!there) {
+                    boolean exists = error == Errors.NONE || error == Errors.TOPIC_ALREADY_EXISTS;
+                    if (!exists) {
                         LOG.warn("event=coordinator_topic_not_created topic={} error={}", name, error);
                     }
                     creating.set(null);
-                    mine.complete(there ? Errors.NONE : error);
+                    mine.complete(exists ? Errors.NONE : error);
                 });
         return mine;
     }

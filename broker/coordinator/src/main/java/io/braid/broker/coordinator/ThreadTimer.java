@@ -13,9 +13,9 @@ public final class ThreadTimer implements CoordinatorTimer {
 
     public ThreadTimer(String threadName) {
         thread = new ScheduledThreadPoolExecutor(1, runnable -> {
-            Thread made = new Thread(runnable, threadName);
-            made.setDaemon(true);
-            return made;
+            Thread created = new Thread(runnable, threadName);
+            created.setDaemon(true);
+            return created;
         });
         thread.setRemoveOnCancelPolicy(true);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

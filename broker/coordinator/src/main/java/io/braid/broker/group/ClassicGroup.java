@@ -180,21 +180,21 @@ public final class ClassicGroup implements Group {
      * Removes the group for an upgrade to the consumer protocol: tells members that wait for a rebalance to rejoin, and
      * writes a tombstone. Read the members before calling this.
      */
-    public void convertTo(Turn turn) {
-        failWaiting(turn, Errors.REBALANCE_IN_PROGRESS);
-        turn.write(new ClassicGroupRemoved(groupId));
+    public void convertTo(Turn context) {
+        failWaiting(context, Errors.REBALANCE_IN_PROGRESS);
+        context.write(new ClassicGroupRemoved(groupId));
     }
 
     /**
      * Makes all members rejoin. Used after a consumer group was downgraded by writing a {@link ClassicGroupChanged}.
      */
-    public void rebalance(Turn turn) {
+    public void rebalance(Turn context) {
         for (ClassicMember member : members.values()) {
             if (member.sessionEndMs() == NEVER) {
-                heard(member, turn.nowMs());
+                heard(member, context.nowMs());
             }
         }
-        rebalance.prepare(turn);
+        rebalance.prepare(context);
     }
 
     void apply(ClassicGroupChanged record) {
@@ -335,9 +335,9 @@ public final class ClassicGroup implements Group {
     }
 
     /** Discards the group if it is empty, has no pending members, and was never written to the log. */
-    void forgetIfUnused(Turn turn) {
+    void forgetIfUnused(Turn context) {
         if (written == null && isEmpty() && pending.isEmpty()) {
-            turn.state().forget(this);
+            context.state().forget(this);
         }
     }
 
@@ -384,15 +384,15 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public void onDeadline(Turn turn) {
-        long nowMs = turn.nowMs();
+    public void onDeadline(Turn context) {
+        long nowMs = context.nowMs();
         if (pending.expire(nowMs)) {
-            rebalance.completeIfAllJoined(turn);
+            rebalance.completeIfAllJoined(context);
         }
         if (nowMs >= sessionsFromMs) {
             for (ClassicMember member : List.copyOf(members.values())) {
                 if (member.expiresMs() <= nowMs && members.containsKey(member.memberId())) {
-                    rebalance.remove(turn, member);
+                    rebalance.remove(context, member);
                 }
             }
             // Members that wait for a response cannot expire. Their session restarts, and lowers this bound, when the
@@ -402,8 +402,8 @@ public final class ClassicGroup implements Group {
                     .min()
                     .orElse(NEVER);
         }
-        rebalance.onDeadline(turn);
-        forgetIfUnused(turn);
+        rebalance.onDeadline(context);
+        forgetIfUnused(context);
     }
 
     @Override
@@ -412,18 +412,18 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public void failWaiting(Turn turn, Errors error) {
+    public void failWaiting(Turn context, Errors error) {
         for (ClassicMember member : members.values()) {
-            rebalance.answerWaiting(turn, member, error);
+            rebalance.answerWaiting(context, member, error);
         }
     }
 
     @Override
-    public void remove(Turn turn) {
+    public void remove(Turn context) {
         if (written != null) {
-            turn.write(new ClassicGroupRemoved(groupId));
+            context.write(new ClassicGroupRemoved(groupId));
         } else {
-            turn.state().forget(this);
+            context.state().forget(this);
         }
     }
 

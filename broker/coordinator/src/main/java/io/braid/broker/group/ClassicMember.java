@@ -123,9 +123,9 @@ public final class ClassicMember {
         assignment = given;
     }
 
-    static List<Protocol> protocolsOf(JoinGroupRequestProtocolCollection asked) {
+    static List<Protocol> protocolsOf(JoinGroupRequestProtocolCollection requested) {
         List<Protocol> protocols = new ArrayList<>();
-        for (JoinGroupRequestProtocol p : asked) {
+        for (JoinGroupRequestProtocol p : requested) {
             protocols.add(new Protocol(p.name(), p.metadata()));
         }
         return protocols;

@@ -43,16 +43,16 @@ final class ClassicRebalance {
     // ---- joining
 
     /** Starts a rebalance unless one is in preparation, and completes it immediately if all members have joined. */
-    void prepare(Turn turn) {
+    void prepare(Turn context) {
         if (group.state() == ClassicState.PREPARING) {
-            completeIfAllJoined(turn);
+            completeIfAllJoined(context);
             return;
         }
         initial = group.state() == ClassicState.EMPTY;
         for (ClassicMember member : group.members()) {
             if (member.isSyncing()) {
-                answerSync(turn, member, Errors.REBALANCE_IN_PROGRESS);
-                group.heard(member, turn.nowMs());
+                answerSync(context, member, Errors.REBALANCE_IN_PROGRESS);
+                group.heard(member, context.nowMs());
             }
         }
         notSynced.clear();
@@ -61,12 +61,12 @@ final class ClassicRebalance {
         if (initial) {
             joinedMeanwhile = false;
             initialLeftMs = Math.max(0, rebalanceTimeoutMs() - initialDelayMs);
-            joinEndMs = turn.nowMs() + initialDelayMs;
-            onJoinEnd(turn);
+            joinEndMs = context.nowMs() + initialDelayMs;
+            onJoinEnd(context);
         } else {
-            joinEndMs = turn.nowMs() + rebalanceTimeoutMs();
-            completeIfAllJoined(turn);
-            onJoinEnd(turn); // without members the timeout is zero, even if member ids are pending
+            joinEndMs = context.nowMs() + rebalanceTimeoutMs();
+            completeIfAllJoined(context);
+            onJoinEnd(context); // without members the timeout is zero, even if member ids are pending
         }
     }
 
@@ -74,38 +74,38 @@ final class ClassicRebalance {
         joinedMeanwhile |= initial && group.state() == ClassicState.PREPARING;
     }
 
-    void completeIfAllJoined(Turn turn) {
+    void completeIfAllJoined(Turn context) {
         if (group.state() == ClassicState.PREPARING
                 && !initial
                 && group.pending().isEmpty()
                 && group.members().stream().allMatch(ClassicMember::isJoining)) {
-            complete(turn);
+            complete(context);
         }
     }
 
     /** Processes the join and sync timeouts. */
-    void onDeadline(Turn turn) {
-        onJoinEnd(turn);
-        if (syncEndMs <= turn.nowMs()) {
-            onSyncEnd(turn);
+    void onDeadline(Turn context) {
+        onJoinEnd(context);
+        if (syncEndMs <= context.nowMs()) {
+            onSyncEnd(context);
         }
     }
 
-    private void onJoinEnd(Turn turn) {
-        if (joinEndMs > turn.nowMs()) {
+    private void onJoinEnd(Turn context) {
+        if (joinEndMs > context.nowMs()) {
             return;
         }
         if (initial && joinedMeanwhile && initialLeftMs > 0) {
             joinedMeanwhile = false;
             long delayMs = Math.min(initialDelayMs, initialLeftMs);
             initialLeftMs -= delayMs;
-            joinEndMs = turn.nowMs() + delayMs;
+            joinEndMs = context.nowMs() + delayMs;
         } else {
-            complete(turn);
+            complete(context);
         }
     }
 
-    private void complete(Turn turn) {
+    private void complete(Turn context) {
         initial = false;
         for (ClassicMember member : List.copyOf(group.members())) {
             if (!member.isJoining() && !member.isStatic()) {
@@ -113,28 +113,28 @@ final class ClassicRebalance {
             }
         }
         if (!group.members().isEmpty() && !electLeader()) {
-            joinEndMs = turn.nowMs() + rebalanceTimeoutMs(); // only static members remain, and none has rejoined
+            joinEndMs = context.nowMs() + rebalanceTimeoutMs(); // only static members remain, and none has rejoined
             return;
         }
         joinEndMs = Group.NEVER;
-        turn.rebalanced();
+        context.rebalanced();
         if (group.members().isEmpty()) {
             group.beginGeneration("");
             group.leader("");
-            turn.write(group.record(turn.nowMs()));
+            context.write(group.record(context.nowMs()));
             return;
         }
-        group.beginGeneration(selectProtocol(turn.image()));
+        group.beginGeneration(selectProtocol(context.image()));
         group.state(ClassicState.COMPLETING);
-        syncEndMs = turn.nowMs() + rebalanceTimeoutMs();
+        syncEndMs = context.nowMs() + rebalanceTimeoutMs();
         for (ClassicMember member : group.members()) {
             member.assignment(ClassicMember.NOTHING);
             member.isNew(false);
             notSynced.add(member.memberId());
             if (member.isJoining()) {
-                turn.answer(member.takeJoining(), joined(member));
+                context.answer(member.takeJoining(), joined(member));
             }
-            group.heard(member, turn.nowMs());
+            group.heard(member, context.nowMs());
         }
     }
 
@@ -213,7 +213,7 @@ final class ClassicRebalance {
         }
     }
 
-    private void onSyncEnd(Turn turn) {
+    private void onSyncEnd(Turn context) {
         syncEndMs = Group.NEVER;
         List<ClassicMember> late = group.members().stream()
                 .filter(member -> notSynced.contains(member.memberId()))
@@ -221,18 +221,18 @@ final class ClassicRebalance {
         notSynced.clear();
         if (!late.isEmpty()) {
             late.forEach(group::take);
-            prepare(turn);
+            prepare(context);
         }
     }
 
     // ---- leaving
 
     /** Removes a member and starts a rebalance. */
-    void remove(Turn turn, ClassicMember member) {
-        answerWaiting(turn, member, Errors.UNKNOWN_MEMBER_ID);
+    void remove(Turn context, ClassicMember member) {
+        answerWaiting(context, member, Errors.UNKNOWN_MEMBER_ID);
         group.take(member);
         onSynced(member);
-        prepare(turn);
+        prepare(context);
     }
 
     /** Transfers a pending sync from a fenced static member to its replacement (KIP-345). */
@@ -243,16 +243,16 @@ final class ClassicRebalance {
     }
 
     /** Fails the member's pending JoinGroup or SyncGroup request, if any. */
-    void answerWaiting(Turn turn, ClassicMember member, Errors error) {
+    void answerWaiting(Turn context, ClassicMember member, Errors error) {
         if (member.isJoining()) {
-            turn.answer(member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), error));
+            context.answer(member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), error));
         }
-        answerSync(turn, member, error);
+        answerSync(context, member, error);
     }
 
-    private static void answerSync(Turn turn, ClassicMember member, Errors error) {
+    private static void answerSync(Turn context, ClassicMember member, Errors error) {
         if (member.isSyncing()) {
-            turn.answer(member.takeSyncing(), new SyncGroupResponseData().setErrorCode(error.code()));
+            context.answer(member.takeSyncing(), new SyncGroupResponseData().setErrorCode(error.code()));
         }
     }
 

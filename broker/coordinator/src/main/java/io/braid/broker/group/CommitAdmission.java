@@ -12,22 +12,22 @@ final class CommitAdmission {
 
     private static final int RECORD_BYTES = 64;
 
-    private final Turn turn;
+    private final Turn context;
     private final String groupId;
     private final String user;
 
     private long recordBytes;
     private long repeatedNameBytes;
 
-    CommitAdmission(Turn turn, String groupId, String user) {
-        this.turn = turn;
+    CommitAdmission(Turn context, String groupId, String user) {
+        this.context = context;
         this.groupId = groupId;
         this.user = user;
     }
 
     /** Checks an offset outside a transaction; the metadata may be null. */
     Errors check(TopicImage topic, int partition, String metadata) {
-        GroupOffsets offsets = turn.state().offsets(groupId);
+        GroupOffsets offsets = context.state().offsets(groupId);
         return check(topic, partition, metadata, GroupOffsets.growth(offsets, groupId, topic, partition, metadata));
     }
 
@@ -37,7 +37,7 @@ final class CommitAdmission {
                 topic,
                 partition,
                 metadata,
-                turn.state().pending().growth(groupId, producerId, topic, partition, metadata));
+                context.state().pending().growth(groupId, producerId, topic, partition, metadata));
     }
 
     private Errors check(TopicImage topic, int partition, String metadata, long moreBytes) {
@@ -45,18 +45,18 @@ final class CommitAdmission {
         int names = groupId.length() + topic.name().length();
         recordBytes += RECORD_BYTES + names + (metadata == null ? 0 : metadata.length());
         repeatedNameBytes += Footprint.ofRepeatedNames(names);
-        if (!turn.memory().mayQueue(groupId, user, repeatedNameBytes, turn.nowMs())) {
+        if (!context.memory().mayQueue(groupId, user, repeatedNameBytes, context.nowMs())) {
             return Errors.INVALID_COMMIT_OFFSET_SIZE;
         }
-        if (recordBytes > SMALL_REQUEST_BYTES && turn.memory().isQueueFull()) {
+        if (recordBytes > SMALL_REQUEST_BYTES && context.memory().isQueueFull()) {
             return Errors.COORDINATOR_LOAD_IN_PROGRESS;
         }
         if (moreBytes <= 0) {
             return Errors.NONE;
         }
-        GroupOffsets committed = turn.state().offsets(groupId);
+        GroupOffsets committed = context.state().offsets(groupId);
         boolean known = committed != null && committed.get(topic.name(), topic.id(), partition) != null;
-        return turn.admits(groupId, user, moreBytes, known ? Growth.EXISTING : Growth.NEW)
+        return context.admits(groupId, user, moreBytes, known ? Growth.EXISTING : Growth.NEW)
                 ? Errors.NONE
                 : Errors.INVALID_COMMIT_OFFSET_SIZE;
     }

@@ -41,26 +41,28 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     }
 
     @Override
-    public void decide(Turn turn) {
-        Errors groupError = checkGroup(turn);
-        CommitAdmission admission = new CommitAdmission(turn, groupId(), from.user());
+    public void decide(Turn context) {
+        Errors groupError = checkGroup(context);
+        CommitAdmission admission = new CommitAdmission(context, groupId(), from.user());
         OffsetCommitResponseData answer = new OffsetCommitResponseData();
-        for (OffsetCommitRequestTopic asked : request().topics()) {
+        for (OffsetCommitRequestTopic requested : request().topics()) {
             boolean byId = from.version() >= TOPIC_IDS;
-            Optional<TopicImage> topic =
-                    byId ? turn.image().topic(asked.topicId()) : turn.image().topic(asked.name());
-            Errors topicError = topicError(byId, byId ? topic.map(TopicImage::name) : Optional.of(asked.name()), topic);
+            Optional<TopicImage> topic = byId
+                    ? context.image().topic(requested.topicId())
+                    : context.image().topic(requested.name());
+            Errors topicError =
+                    topicError(byId, byId ? topic.map(TopicImage::name) : Optional.of(requested.name()), topic);
             OffsetCommitResponseTopic result =
-                    new OffsetCommitResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
-            for (OffsetCommitRequestPartition partition : asked.partitions()) {
+                    new OffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
+            for (OffsetCommitRequestPartition partition : requested.partitions()) {
                 Errors error = topicError != Errors.NONE ? topicError : partitionError(topic.get(), partition);
-                error = error != Errors.NONE ? error : memberError(turn, groupError, topic.get(), partition);
+                error = error != Errors.NONE ? error : memberError(context, groupError, topic.get(), partition);
                 error = error != Errors.NONE ? error : metadataError(partition);
                 error = error != Errors.NONE
                         ? error
                         : admission.check(topic.get(), partition.partitionIndex(), partition.committedMetadata());
                 if (error == Errors.NONE) {
-                    write(turn, topic.get(), partition);
+                    write(context, topic.get(), partition);
                 }
                 result.partitions()
                         .add(new OffsetCommitResponsePartition()
@@ -69,12 +71,12 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
             }
             answer.topics().add(result);
         }
-        turn.answer(reply(), answer);
+        context.answer(reply(), answer);
     }
 
-    private Errors checkGroup(Turn turn) {
+    private Errors checkGroup(Turn context) {
         int generation = request().generationIdOrMemberEpoch();
-        Optional<Group> group = turn.group(groupId());
+        Optional<Group> group = context.group(groupId());
         if (group.isPresent()) {
             return group.get()
                     .checkCommit(
@@ -82,7 +84,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                             request().groupInstanceId(),
                             generation,
                             from.version(),
-                            turn.nowMs());
+                            context.nowMs());
         }
         if (generation < 0) {
             return Errors.NONE; // a consumer with manual assignment
@@ -91,10 +93,11 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     }
 
     /** Returns the member's validation error, unless the member may still commit this partition with a stale epoch. */
-    private Errors memberError(Turn turn, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
+    private Errors memberError(
+            Turn context, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
         boolean outdated = groupError == Errors.STALE_MEMBER_EPOCH || groupError == Errors.ILLEGAL_GENERATION;
         boolean held = outdated
-                && turn.group(groupId())
+                && context.group(groupId())
                         .filter(group -> group.mayCommitSince(
                                 request().memberId(),
                                 request().generationIdOrMemberEpoch(),
@@ -125,11 +128,11 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                 : Errors.NONE;
     }
 
-    private void write(Turn turn, TopicImage topic, OffsetCommitRequestPartition partition) {
+    private void write(Turn context, TopicImage topic, OffsetCommitRequestPartition partition) {
         long expireMs = request().retentionTimeMs() < 0
                 ? CommittedOffset.NO_EXPIRY
-                : turn.nowMs() + request().retentionTimeMs();
-        turn.commitOffset(new OffsetCommitted(
+                : context.nowMs() + request().retentionTimeMs();
+        context.commitOffset(new OffsetCommitted(
                 groupId(),
                 topic.name(),
                 topic.id(),
@@ -138,7 +141,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                         partition.committedOffset(),
                         partition.committedLeaderEpoch(),
                         Objects.requireNonNullElse(partition.committedMetadata(), ""),
-                        CommitOrder.ofPlainCommit(turn, groupId(), topic, partition.partitionIndex()),
+                        CommitOrder.ofPlainCommit(context, groupId(), topic, partition.partitionIndex()),
                         expireMs)));
     }
 }

@@ -50,18 +50,19 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
     }
 
     @Override
-    public void decide(Turn turn) {
-        Errors groupError = groupError(turn);
-        CommitAdmission admission = new CommitAdmission(turn, groupId(), from.user());
+    public void decide(Turn context) {
+        Errors groupError = groupError(context);
+        CommitAdmission admission = new CommitAdmission(context, groupId(), from.user());
         TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
-        for (TxnOffsetCommitRequestTopic asked : request().topics()) {
+        for (TxnOffsetCommitRequestTopic requested : request().topics()) {
             boolean byId = from.version() >= TOPIC_IDS;
-            Optional<TopicImage> topic =
-                    byId ? turn.image().topic(asked.topicId()) : turn.image().topic(asked.name());
+            Optional<TopicImage> topic = byId
+                    ? context.image().topic(requested.topicId())
+                    : context.image().topic(requested.name());
             TxnOffsetCommitResponseTopic result =
-                    new TxnOffsetCommitResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
-            for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
-                Errors error = topicError(byId, topic.map(TopicImage::name).orElse(asked.name()), topic, partition);
+                    new TxnOffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
+            for (TxnOffsetCommitRequestPartition partition : requested.partitions()) {
+                Errors error = topicError(byId, topic.map(TopicImage::name).orElse(requested.name()), topic, partition);
                 error = error != Errors.NONE ? error : groupError;
                 error = error != Errors.NONE
                         ? error
@@ -71,7 +72,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                                 partition.partitionIndex(),
                                 partition.committedMetadata());
                 if (error == Errors.NONE) {
-                    write(turn, topic.get(), partition);
+                    write(context, topic.get(), partition);
                 }
                 result.partitions()
                         .add(new TxnOffsetCommitResponsePartition()
@@ -80,20 +81,20 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
             }
             answer.topics().add(result);
         }
-        turn.answer(reply(), answer);
+        context.answer(reply(), answer);
     }
 
-    private Errors groupError(Turn turn) {
-        if (turn.nowMs() - joinedMs > EndedTransactions.JOIN_VALID_MS) {
+    private Errors groupError(Turn context) {
+        if (context.nowMs() - joinedMs > EndedTransactions.JOIN_VALID_MS) {
             return Errors.COORDINATOR_NOT_AVAILABLE; // the retry checks again that the transaction is open
         }
-        if (turn.hasEnded(request().producerId(), stamp)) {
+        if (context.hasEnded(request().producerId(), stamp)) {
             return Errors.INVALID_PRODUCER_EPOCH;
         }
         int generation = request().generationIdOrMemberEpoch();
         boolean ofNobody =
                 generation < 0 && request().memberId().isEmpty() && request().groupInstanceId() == null;
-        Optional<Group> group = turn.group(groupId());
+        Optional<Group> group = context.group(groupId());
         if (ofNobody) {
             return Errors.NONE;
         }
@@ -102,7 +103,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
         }
         Errors error = group.get()
                 .checkCommit(
-                        request().memberId(), request().groupInstanceId(), generation, COMMIT_VERSION, turn.nowMs());
+                        request().memberId(), request().groupInstanceId(), generation, COMMIT_VERSION, context.nowMs());
         return error == Errors.STALE_MEMBER_EPOCH ? Errors.ILLEGAL_GENERATION : error;
     }
 
@@ -123,8 +124,8 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                 : Errors.NONE;
     }
 
-    private void write(Turn turn, TopicImage topic, TxnOffsetCommitRequestPartition partition) {
-        turn.write(new OffsetPending(
+    private void write(Turn context, TopicImage topic, TxnOffsetCommitRequestPartition partition) {
+        context.write(new OffsetPending(
                 groupId(),
                 request().producerId(),
                 request().producerEpoch(),
@@ -136,7 +137,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                         partition.committedOffset(),
                         partition.committedLeaderEpoch(),
                         Objects.requireNonNullElse(partition.committedMetadata(), ""),
-                        CommitOrder.ofPendingCommit(turn, groupId(), topic, partition.partitionIndex()),
+                        CommitOrder.ofPendingCommit(context, groupId(), topic, partition.partitionIndex()),
                         CommittedOffset.NO_EXPIRY)));
     }
 }

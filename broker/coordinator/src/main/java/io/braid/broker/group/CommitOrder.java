@@ -14,22 +14,22 @@ final class CommitOrder {
     private CommitOrder() {}
 
     /** Returns the time for a commit outside a transaction, which follows all pending offsets. */
-    static long ofPlainCommit(Turn turn, String groupId, TopicImage topic, int partition) {
-        long latestMs = turn.state().pending().latestCommitMs(groupId, topic.name(), topic.id(), partition);
-        return Math.max(turn.nowMs(), latestMs + 1);
+    static long ofPlainCommit(Turn context, String groupId, TopicImage topic, int partition) {
+        long latestMs = context.state().pending().latestCommitMs(groupId, topic.name(), topic.id(), partition);
+        return Math.max(context.nowMs(), latestMs + 1);
     }
 
     /** Returns the time for a commit in a transaction, which also follows the committed offset. */
-    static long ofPendingCommit(Turn turn, String groupId, TopicImage topic, int partition) {
-        GroupOffsets offsets = turn.state().offsets(groupId);
+    static long ofPendingCommit(Turn context, String groupId, TopicImage topic, int partition) {
+        GroupOffsets offsets = context.state().offsets(groupId);
         CommittedOffset current = offsets == null ? null : offsets.get(topic.name(), topic.id(), partition);
-        long commitMs = ofPlainCommit(turn, groupId, topic, partition);
+        long commitMs = ofPlainCommit(context, groupId, topic, partition);
         return current == null ? commitMs : Math.max(commitMs, current.commitMs());
     }
 
     /** Returns whether the group's committed offset was written after the pending one. */
-    static boolean isSuperseded(Turn turn, OffsetPending pending) {
-        GroupOffsets offsets = turn.state().offsets(pending.groupId());
+    static boolean isSuperseded(Turn context, OffsetPending pending) {
+        GroupOffsets offsets = context.state().offsets(pending.groupId());
         CommittedOffset current =
                 offsets == null ? null : offsets.get(pending.topic(), pending.topicId(), pending.partition());
         return current != null && current.commitMs() > pending.offset().commitMs();
@@ -39,12 +39,12 @@ final class CommitOrder {
      * Returns the offset to store when its transaction commits. A time in the future is reset if no other transaction competes with
      * it; otherwise a clock that was once far ahead would keep the offset from expiring.
      */
-    static CommittedOffset onCommit(Turn turn, OffsetPending pending) {
+    static CommittedOffset onCommit(Turn context, OffsetPending pending) {
         CommittedOffset offset = pending.offset();
-        if (offset.commitMs() <= turn.nowMs() || turn.state().pending().hasCompetitor(pending)) {
+        if (offset.commitMs() <= context.nowMs() || context.state().pending().hasCompetitor(pending)) {
             return offset;
         }
         return new CommittedOffset(
-                offset.offset(), offset.leaderEpoch(), offset.metadata(), turn.nowMs(), offset.expireMs());
+                offset.offset(), offset.leaderEpoch(), offset.metadata(), context.nowMs(), offset.expireMs());
     }
 }

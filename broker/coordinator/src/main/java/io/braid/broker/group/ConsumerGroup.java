@@ -21,16 +21,16 @@ public non-sealed interface ConsumerGroup extends Group {
     /** Returns whether the last applied record deleted the group, so that the state can discard it. */
     boolean isGone();
 
-    void classicJoin(Turn turn, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply);
+    void classicJoin(Turn context, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply);
 
-    void classicSync(Turn turn, SyncGroupRequestData request, RequestInfo from, Reply<SyncGroupResponseData> reply);
+    void classicSync(Turn context, SyncGroupRequestData request, RequestInfo from, Reply<SyncGroupResponseData> reply);
 
     void classicHeartbeat(
-            Turn turn, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply);
+            Turn context, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply);
 
     /**
      * Removes a member of either protocol for a LeaveGroup request, which may come from an administrator. Returns the
      * error code.
      */
-    Errors classicLeave(Turn turn, MemberIdentity member, RequestInfo from);
+    Errors classicLeave(Turn context, MemberIdentity member, RequestInfo from);
 }

@@ -20,7 +20,7 @@ final class ConsumerHeartbeat extends GroupCall<ConsumerGroupHeartbeatRequestDat
     }
 
     @Override
-    public void decide(Turn turn) {
-        protocol.heartbeat(turn, request(), from, reply());
+    public void decide(Turn context) {
+        protocol.heartbeat(context, request(), from, reply());
     }
 }

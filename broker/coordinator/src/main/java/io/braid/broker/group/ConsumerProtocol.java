@@ -29,11 +29,11 @@ public interface ConsumerProtocol {
      * written.
      */
     void heartbeat(
-            Turn turn,
+            Turn context,
             ConsumerGroupHeartbeatRequestData request,
             RequestInfo from,
             Reply<ConsumerGroupHeartbeatResponseData> reply);
 
     /** Returns one group's entry in a ConsumerGroupDescribe response, which may be an error. */
-    DescribedGroup describe(Turn turn, String groupId);
+    DescribedGroup describe(Turn context, String groupId);
 }

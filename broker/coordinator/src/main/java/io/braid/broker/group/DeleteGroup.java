@@ -12,9 +12,9 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> group = turn.group(groupId());
-        GroupOffsets offsets = turn.state().offsets(groupId());
+    public void decide(Turn context) {
+        Optional<Group> group = context.group(groupId());
+        GroupOffsets offsets = context.state().offsets(groupId());
         Errors error = Errors.NONE;
         if (group.isEmpty() && offsets == null) {
             error = Errors.GROUP_ID_NOT_FOUND;
@@ -22,10 +22,10 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
             error = Errors.NON_EMPTY_GROUP;
         } else {
             if (offsets != null) {
-                offsets.topics().forEach(topic -> turn.removeOffsets(groupId(), topic));
+                offsets.topics().forEach(topic -> context.removeOffsets(groupId(), topic));
             }
-            group.ifPresent(empty -> empty.remove(turn));
+            group.ifPresent(empty -> empty.remove(context));
         }
-        turn.answer(reply(), new DeletableGroupResult().setGroupId(groupId()).setErrorCode(error.code()));
+        context.answer(reply(), new DeletableGroupResult().setGroupId(groupId()).setErrorCode(error.code()));
     }
 }

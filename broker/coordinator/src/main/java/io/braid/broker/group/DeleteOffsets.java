@@ -22,31 +22,31 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> group = turn.group(groupId());
+    public void decide(Turn context) {
+        Optional<Group> group = context.group(groupId());
         OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
         if (groupId().isEmpty()) {
-            turn.answer(reply(), answer.setErrorCode(Errors.INVALID_GROUP_ID.code()));
+            context.answer(reply(), answer.setErrorCode(Errors.INVALID_GROUP_ID.code()));
             return;
         }
-        if (group.isEmpty() && turn.state().offsets(groupId()) == null) {
-            turn.answer(reply(), answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
+        if (group.isEmpty() && context.state().offsets(groupId()) == null) {
+            context.answer(reply(), answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
             return;
         }
         boolean foreign = group.isPresent()
                 && !group.get().isEmpty()
                 && !group.get().protocolType().equals(ClassicGroup.CONSUMER);
         if (foreign) {
-            turn.answer(reply(), answer.setErrorCode(Errors.NON_EMPTY_GROUP.code()));
+            context.answer(reply(), answer.setErrorCode(Errors.NON_EMPTY_GROUP.code()));
             return;
         }
-        for (OffsetDeleteRequestTopic asked : request().topics()) {
-            Optional<TopicImage> topic = turn.image().topic(asked.name());
-            OffsetDeleteResponseTopic result = new OffsetDeleteResponseTopic().setName(asked.name());
-            for (OffsetDeleteRequestPartition partition : asked.partitions()) {
-                Errors error = check(group, asked.name(), topic, partition.partitionIndex());
+        for (OffsetDeleteRequestTopic requested : request().topics()) {
+            Optional<TopicImage> topic = context.image().topic(requested.name());
+            OffsetDeleteResponseTopic result = new OffsetDeleteResponseTopic().setName(requested.name());
+            for (OffsetDeleteRequestPartition partition : requested.partitions()) {
+                Errors error = check(group, requested.name(), topic, partition.partitionIndex());
                 if (error == Errors.NONE) {
-                    remove(turn, topic.get(), partition.partitionIndex());
+                    remove(context, topic.get(), partition.partitionIndex());
                 }
                 result.partitions()
                         .add(new OffsetDeleteResponsePartition()
@@ -55,7 +55,7 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
             }
             answer.topics().add(result);
         }
-        turn.answer(reply(), answer);
+        context.answer(reply(), answer);
     }
 
     private Errors check(Optional<Group> group, String name, Optional<TopicImage> topic, int partition) {
@@ -70,10 +70,10 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
         return used ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
     }
 
-    private void remove(Turn turn, TopicImage topic, int partition) {
-        GroupOffsets offsets = turn.state().offsets(groupId());
+    private void remove(Turn context, TopicImage topic, int partition) {
+        GroupOffsets offsets = context.state().offsets(groupId());
         if (offsets != null && offsets.get(topic.name(), topic.id(), partition) != null) {
-            turn.write(new OffsetRemoved(groupId(), topic.name(), topic.id(), partition));
+            context.write(new OffsetRemoved(groupId(), topic.name(), topic.id(), partition));
         }
     }
 }

@@ -14,11 +14,11 @@ final class DescribeConsumerGroup extends GroupCall<String, DescribedGroup> {
     }
 
     @Override
-    public void decide(Turn turn) {
-        turn.answer(
+    public void decide(Turn context) {
+        context.answer(
                 reply(),
                 groupId().isEmpty()
                         ? new DescribedGroup().setErrorCode(Errors.INVALID_GROUP_ID.code())
-                        : protocol.describe(turn, groupId()));
+                        : protocol.describe(context, groupId()));
     }
 }

@@ -23,19 +23,19 @@ final class DescribeGroup extends GroupCall<String, DescribedGroup> {
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> group = turn.group(groupId());
+    public void decide(Turn context) {
+        Optional<Group> group = context.group(groupId());
         DescribedGroup answer = new DescribedGroup().setGroupId(groupId());
         if (group.isPresent() && group.get() instanceof ClassicGroup classic) {
             describe(classic, answer);
         } else if (group.isPresent()) {
             notFound(answer, "Group " + groupId() + " is not a classic group.");
-        } else if (turn.state().offsets(groupId()) != null) {
+        } else if (context.state().offsets(groupId()) != null) {
             answer.setGroupState(ClassicState.EMPTY.protocolName());
         } else {
             notFound(answer, "Group " + groupId() + " not found.");
         }
-        turn.answer(reply(), answer);
+        context.answer(reply(), answer);
     }
 
     private void notFound(DescribedGroup answer, String message) {

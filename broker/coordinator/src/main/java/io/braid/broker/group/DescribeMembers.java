@@ -22,10 +22,10 @@ final class DescribeMembers extends GroupCall<GroupMembersRequest, GroupMembersR
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> group = turn.group(groupId());
-        if (!turn.exists(groupId())) {
-            turn.answer(reply(), new GroupMembersResponse(Errors.GROUP_ID_NOT_FOUND));
+    public void decide(Turn context) {
+        Optional<Group> group = context.group(groupId());
+        if (!context.exists(groupId())) {
+            context.answer(reply(), new GroupMembersResponse(Errors.GROUP_ID_NOT_FOUND));
             return;
         }
         Summary summary = new Summary(
@@ -35,7 +35,7 @@ final class DescribeMembers extends GroupCall<GroupMembersRequest, GroupMembersR
                 group.map(Group::memberCount).orElse(0));
         List<Holding> members =
                 group.map(some -> some.holdings(request().from(), MAX_MEMBERS)).orElse(List.of());
-        turn.answer(
+        context.answer(
                 reply(),
                 new GroupMembersResponse(
                         summary, members.stream().map(Holding::member).toList(), LagSeries.NONE));

@@ -24,22 +24,22 @@ record EndOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupReque
     }
 
     @Override
-    public void decide(Turn turn) {
-        turn.onTransactionEnded(end);
-        for (OffsetPending pending : turn.state().pending().of(end.producerId(), end.stamp())) {
+    public void decide(Turn context) {
+        context.onTransactionEnded(end);
+        for (OffsetPending pending : context.state().pending().of(end.producerId(), end.stamp())) {
             if (end.commit()
-                    && turn.image().topic(pending.topicId()).isPresent()
-                    && !CommitOrder.isSuperseded(turn, pending)) {
-                turn.commitOffset(new OffsetCommitted(
+                    && context.image().topic(pending.topicId()).isPresent()
+                    && !CommitOrder.isSuperseded(context, pending)) {
+                context.commitOffset(new OffsetCommitted(
                         pending.groupId(),
                         pending.topic(),
                         pending.topicId(),
                         pending.partition(),
-                        CommitOrder.onCommit(turn, pending)));
+                        CommitOrder.onCommit(context, pending)));
             }
-            turn.write(
+            context.write(
                     new OffsetSettled(pending.groupId(), pending.producerId(), pending.topic(), pending.partition()));
         }
-        turn.answer(reply, Errors.NONE);
+        context.answer(reply, Errors.NONE);
     }
 }

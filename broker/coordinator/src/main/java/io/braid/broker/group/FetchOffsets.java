@@ -51,45 +51,46 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     }
 
     @Override
-    public void decide(Turn turn) {
-        Errors error = turn.group(groupId())
-                .map(group -> group.checkFetch(request().memberId(), request().memberEpoch(), turn.nowMs()))
+    public void decide(Turn context) {
+        Errors error = context.group(groupId())
+                .map(group -> group.checkFetch(request().memberId(), request().memberEpoch(), context.nowMs()))
                 .orElse(Errors.NONE);
         OffsetFetchResponseGroup answer =
                 new OffsetFetchResponseGroup().setGroupId(groupId()).setErrorCode(error.code());
         if (error == Errors.NONE) {
-            GroupOffsets offsets = turn.state().offsets(groupId());
-            answer.setTopics(request().topics() == null ? all(turn, offsets) : asked(turn, offsets));
+            GroupOffsets offsets = context.state().offsets(groupId());
+            answer.setTopics(request().topics() == null ? all(context, offsets) : asked(context, offsets));
         }
-        turn.answer(reply(), answer);
+        context.answer(reply(), answer);
     }
 
-    private List<OffsetFetchResponseTopics> all(Turn turn, GroupOffsets offsets) {
+    private List<OffsetFetchResponseTopics> all(Turn context, GroupOffsets offsets) {
         List<OffsetFetchResponseTopics> topics = new ArrayList<>();
         if (offsets == null) {
             return topics;
         }
         for (String name : offsets.topics()) {
-            Optional<TopicImage> topic = turn.image().topic(name).filter(known -> offsets.has(name, known.id()));
+            Optional<TopicImage> topic = context.image().topic(name).filter(known -> offsets.has(name, known.id()));
             if (topic.isPresent() && mayDescribe.test(name)) {
                 OffsetFetchResponseTopics found = new OffsetFetchResponseTopics()
                         .setName(name)
                         .setTopicId(topic.get().id());
                 offsets.forEach(name, (of, id, partition, offset) -> found.partitions()
-                        .add(row(turn, topic.get(), partition, offset, Errors.NONE)));
+                        .add(row(context, topic.get(), partition, offset, Errors.NONE)));
                 topics.add(found);
             }
         }
         return topics;
     }
 
-    private List<OffsetFetchResponseTopics> asked(Turn turn, GroupOffsets offsets) {
+    private List<OffsetFetchResponseTopics> asked(Turn context, GroupOffsets offsets) {
         List<OffsetFetchResponseTopics> topics = new ArrayList<>();
         boolean byId = from.version() >= TOPIC_IDS;
-        for (OffsetFetchRequestTopics asked : request().topics()) {
-            Optional<TopicImage> topic =
-                    byId ? turn.image().topic(asked.topicId()) : turn.image().topic(asked.name());
-            Optional<String> name = byId ? topic.map(TopicImage::name) : Optional.of(asked.name());
+        for (OffsetFetchRequestTopics requested : request().topics()) {
+            Optional<TopicImage> topic = byId
+                    ? context.image().topic(requested.topicId())
+                    : context.image().topic(requested.name());
+            Optional<String> name = byId ? topic.map(TopicImage::name) : Optional.of(requested.name());
             Errors error = Errors.NONE;
             if (name.isPresent() && !mayDescribe.test(name.get())) {
                 error = Errors.TOPIC_AUTHORIZATION_FAILED;
@@ -97,12 +98,12 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                 error = Errors.UNKNOWN_TOPIC_ID;
             }
             OffsetFetchResponseTopics found =
-                    new OffsetFetchResponseTopics().setName(name.orElse("")).setTopicId(asked.topicId());
-            for (int partition : asked.partitionIndexes()) {
+                    new OffsetFetchResponseTopics().setName(name.orElse("")).setTopicId(requested.topicId());
+            for (int partition : requested.partitionIndexes()) {
                 CommittedOffset offset = error != Errors.NONE || offsets == null || topic.isEmpty()
                         ? null
                         : offsets.get(topic.get().name(), topic.get().id(), partition);
-                found.partitions().add(row(turn, topic.orElse(null), partition, offset, error));
+                found.partitions().add(row(context, topic.orElse(null), partition, offset, error));
             }
             topics.add(found);
         }
@@ -110,11 +111,11 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     }
 
     private OffsetFetchResponsePartitions row(
-            Turn turn, TopicImage topic, int partition, CommittedOffset known, Errors topicError) {
+            Turn context, TopicImage topic, int partition, CommittedOffset known, Errors topicError) {
         boolean unstable = stable
                 && topic != null
                 && topicError == Errors.NONE
-                && turn.state().pending().has(groupId(), topic.name(), topic.id(), partition);
+                && context.state().pending().has(groupId(), topic.name(), topic.id(), partition);
         Errors error = unstable ? Errors.UNSTABLE_OFFSET_COMMIT : topicError;
         CommittedOffset offset = known == null || unstable ? NONE : known;
         return new OffsetFetchResponsePartitions()

@@ -78,16 +78,16 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     long nextDeadlineMs();
 
     /** Processes expired timeouts, if any. */
-    void onDeadline(Turn turn);
+    void onDeadline(Turn context);
 
     /** Starts a full session timeout for every member after the state has been loaded. */
     void onLoaded(long nowMs);
 
     /** Fails all waiting requests with {@code error}, because the group is moving or being removed. */
-    void failWaiting(Turn turn, Errors error);
+    void failWaiting(Turn context, Errors error);
 
     /** Writes the group's tombstones, but keeps its offsets. The group must be empty. */
-    void remove(Turn turn);
+    void remove(Turn context);
 
     /** Emits the minimal sequence of records that rebuilds the group. */
     void snapshot(Consumer<GroupRecord> records);

@@ -106,7 +106,7 @@ final class GroupCensusTaker {
             }
         }
         List<CompletableFuture<Void>> answers = new ArrayList<>();
-        byLeader.forEach((leader, asked) -> answers.add(ask(leaders, leader, asked)));
+        byLeader.forEach((leader, queries) -> answers.add(ask(leaders, leader, queries)));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> new GroupCensus(
                         groups,
@@ -117,11 +117,11 @@ final class GroupCensusTaker {
                                 .collect(Collectors.toSet())));
     }
 
-    private static CompletableFuture<Void> ask(HighWatermarks leaders, int leader, List<Asked> asked) {
-        return leaders.ask(leader, asked.stream().map(Asked::partition).toList())
+    private static CompletableFuture<Void> ask(HighWatermarks leaders, int leader, List<Asked> queries) {
+        return leaders.ask(leader, queries.stream().map(Asked::partition).toList())
                 .handle((found, failure) -> {
-                    for (int i = 0; i < asked.size(); i++) {
-                        Asked one = asked.get(i);
+                    for (int i = 0; i < queries.size(); i++) {
+                        Asked one = queries.get(i);
                         if (failure == null) {
                             one.sum().add(found.get(i), one.committed().offset());
                         } else {

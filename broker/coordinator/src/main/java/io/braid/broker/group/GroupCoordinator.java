@@ -163,10 +163,14 @@ public final class GroupCoordinator {
             return CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception());
         }
         long nowMs = clockMs.getAsLong();
-        Participant here = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), topic.get()));
+        Participant participant = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), topic.get()));
         boolean announced = from.version() < JOINS_BY_COMMITTING;
         return joins.join(new Join(
-                        request.transactionalId(), request.producerId(), request.producerEpoch(), here, announced))
+                        request.transactionalId(),
+                        request.producerId(),
+                        request.producerEpoch(),
+                        participant,
+                        announced))
                 .thenCompose(joined -> joined.error() == Errors.NONE
                         ? ask(reply -> new CommitOffsetsInTransaction(
                                 request, from, config, mayRead, joined.stamp(), nowMs, reply))

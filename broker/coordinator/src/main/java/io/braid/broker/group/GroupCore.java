@@ -69,9 +69,9 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     @Override
     public List<Answer<?>> onUnload(Errors error) {
-        Turn turn = turn(ClusterImage.EMPTY, lastMs);
-        List.copyOf(state.groups()).forEach(group -> group.failWaiting(turn, error));
-        return turn.decision().answers();
+        Turn context = turn(ClusterImage.EMPTY, lastMs);
+        List.copyOf(state.groups()).forEach(group -> group.failWaiting(context, error));
+        return context.decision().answers();
     }
 
     /** Emits the minimal sequence of records that rebuilds this state. */
@@ -83,28 +83,28 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     @Override
     public Decision<GroupRecord, GroupRequest> decide(GroupRequest request, ClusterImage image, long nowMs) {
-        Turn turn = turn(image, nowMs);
-        request.decide(turn);
+        Turn context = turn(image, nowMs);
+        request.decide(context);
         reschedule(request.groupId());
-        return done(turn);
+        return done(context);
     }
 
     /** Processes session timeouts, rebalance timeouts and offset expiry. */
     @Override
     public Decision<GroupRecord, GroupRequest> tick(ClusterImage image, long nowMs) {
-        Turn turn = turn(image, nowMs);
-        for (String groupId : deadlines.due(turn.nowMs())) {
-            state.group(groupId).ifPresent(group -> group.onDeadline(turn));
+        Turn context = turn(image, nowMs);
+        for (String groupId : deadlines.due(context.nowMs())) {
+            state.group(groupId).ifPresent(group -> group.onDeadline(context));
             reschedule(groupId);
         }
-        expiry.poll(turn);
-        return done(turn);
+        expiry.poll(context);
+        return done(context);
     }
 
     /** Deletes the committed offsets of deleted topics. */
     public Decision<GroupRecord, GroupRequest> onTopicsDeleted(
             Collection<TopicImage> topics, ClusterImage image, long nowMs) {
-        Turn turn = turn(image, nowMs);
+        Turn context = turn(image, nowMs);
         Map<String, Uuid> deleted = new HashMap<>();
         topics.forEach(topic -> deleted.put(topic.name(), topic.id()));
         state.offsetsByGroup().forEach((groupId, offsets) -> {
@@ -112,11 +112,11 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
             Collection<String> fewer = offsets.topicCount() < deleted.size() ? offsets.topics() : deleted.keySet();
             for (String topic : fewer) {
                 if (deleted.containsKey(topic) && offsets.has(topic, deleted.get(topic))) {
-                    turn.removeOffsets(groupId, topic);
+                    context.removeOffsets(groupId, topic);
                 }
             }
         });
-        return turn.decision();
+        return context.decision();
     }
 
     @Override
@@ -141,12 +141,12 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return new Turn(state, image, lastMs, ids, ended);
     }
 
-    private Decision<GroupRecord, GroupRequest> done(Turn turn) {
+    private Decision<GroupRecord, GroupRequest> done(Turn context) {
         state.updateAccount(forgetDeadline);
-        if (turn.rebalances() > 0) {
-            rebalances.accept(turn.rebalances());
+        if (context.rebalances() > 0) {
+            rebalances.accept(context.rebalances());
         }
-        return turn.decision();
+        return context.decision();
     }
 
     private void reschedule(String groupId) {

@@ -40,14 +40,14 @@ final class GroupOffsets {
 
     /** Returns whether there are offsets for this topic id, as opposed to an earlier topic with the same name. */
     boolean has(String topic, Uuid topicId) {
-        TopicOffsets of = byTopic.get(topic);
-        return of != null && of.isOf(topicId);
+        TopicOffsets topicOffsets = byTopic.get(topic);
+        return topicOffsets != null && topicOffsets.isOf(topicId);
     }
 
     /** Returns the offset, or null if there is none. */
     CommittedOffset get(String topic, Uuid topicId, int partition) {
-        TopicOffsets of = byTopic.get(topic);
-        return of != null && of.isOf(topicId) ? of.get(partition) : null;
+        TopicOffsets topicOffsets = byTopic.get(topic);
+        return topicOffsets != null && topicOffsets.isOf(topicId) ? topicOffsets.get(partition) : null;
     }
 
     /**
@@ -56,28 +56,28 @@ final class GroupOffsets {
      */
     int put(String topic, Uuid topicId, int partition, CommittedOffset offset) {
         int gone = 0;
-        TopicOffsets of = byTopic.get(topic);
-        if (of == null || !of.isOf(topicId)) {
-            gone = of == null ? 0 : of.size();
+        TopicOffsets topicOffsets = byTopic.get(topic);
+        if (topicOffsets == null || !topicOffsets.isOf(topicId)) {
+            gone = topicOffsets == null ? 0 : topicOffsets.size();
             forEach(topic, (name, id, former, any) -> remove(name, former));
-            of = new TopicOffsets(topicId);
-            byTopic.put(topic, of);
+            topicOffsets = new TopicOffsets(topicId);
+            byTopic.put(topic, topicOffsets);
         }
-        CommittedOffset previous = of.put(partition, offset);
+        CommittedOffset previous = topicOffsets.put(partition, offset);
         bytes += Footprint.of(offset.metadata())
-                + (previous == null ? entryBytes(topic, of.size() - 1) : -Footprint.of(previous.metadata()));
+                + (previous == null ? entryBytes(topic, topicOffsets.size() - 1) : -Footprint.of(previous.metadata()));
         return (previous == null ? 1 : 0) - gone;
     }
 
     /** Removes an offset and returns whether it existed. */
     boolean remove(String topic, int partition) {
-        TopicOffsets of = byTopic.get(topic);
-        CommittedOffset removed = of == null ? null : of.remove(partition);
+        TopicOffsets topicOffsets = byTopic.get(topic);
+        CommittedOffset removed = topicOffsets == null ? null : topicOffsets.remove(partition);
         if (removed == null) {
             return false;
         }
-        bytes -= entryBytes(topic, of.size()) + Footprint.of(removed.metadata());
-        if (of.size() == 0) {
+        bytes -= entryBytes(topic, topicOffsets.size()) + Footprint.of(removed.metadata());
+        if (topicOffsets.size() == 0) {
             byTopic.remove(topic);
         }
         return true;
@@ -100,13 +100,15 @@ final class GroupOffsets {
             GroupOffsets empty = new GroupOffsets(groupId);
             return empty.bytes + empty.entryBytes(topic.name(), 0) + metadataBytes;
         }
-        TopicOffsets of = offsets.byTopic.get(topic.name());
-        if (of == null || !of.isOf(topic.id())) {
+        TopicOffsets topicOffsets = offsets.byTopic.get(topic.name());
+        if (topicOffsets == null || !topicOffsets.isOf(topic.id())) {
             return offsets.entryBytes(topic.name(), 0) + metadataBytes;
         }
-        CommittedOffset previous = of.get(partition);
+        CommittedOffset previous = topicOffsets.get(partition);
         return metadataBytes
-                + (previous == null ? offsets.entryBytes(topic.name(), of.size()) : -Footprint.of(previous.metadata()));
+                + (previous == null
+                        ? offsets.entryBytes(topic.name(), topicOffsets.size())
+                        : -Footprint.of(previous.metadata()));
     }
 
     /** Returns the cost of one more offset, without its metadata, in a topic that has {@code others}. */
@@ -138,11 +140,11 @@ final class GroupOffsets {
 
     /** Visits the partitions of a topic in ascending order. The visitor may remove the current offset. */
     void forEach(String topic, Visitor visitor) {
-        TopicOffsets of = byTopic.get(topic);
-        if (of != null) {
-            Uuid topicId = of.topicId();
-            for (int partition : of.partitions()) {
-                visitor.visit(topic, topicId, partition, of.get(partition));
+        TopicOffsets topicOffsets = byTopic.get(topic);
+        if (topicOffsets != null) {
+            Uuid topicId = topicOffsets.topicId();
+            for (int partition : topicOffsets.partitions()) {
+                visitor.visit(topic, topicId, partition, topicOffsets.get(partition));
             }
         }
     }

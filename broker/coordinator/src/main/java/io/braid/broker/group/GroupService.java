@@ -117,7 +117,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         partitions
                 .get(partition)
                 .ifPresentOrElse(
-                        here -> here.submit(new EndOffsets(end, new Reply<>() {
+                        leading -> leading.submit(new EndOffsets(end, new Reply<>() {
                             @Override
                             public void send(Errors error) {
                                 answer.accept(error);

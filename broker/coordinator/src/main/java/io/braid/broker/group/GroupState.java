@@ -48,17 +48,17 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     /** Applies a record, either newly written or replayed. */
     void apply(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
-            GroupOffsets of = offsets.computeIfAbsent(committed.groupId(), GroupOffsets::new);
-            long before = of.bytes();
-            offsetCount += of.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
-            memory.add(committed.groupId(), of.bytes() - before);
+            GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), GroupOffsets::new);
+            long before = entry.bytes();
+            offsetCount += entry.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
+            memory.add(committed.groupId(), entry.bytes() - before);
         } else if (record instanceof OffsetRemoved removed) {
-            GroupOffsets of = offsets.get(removed.groupId());
-            if (of != null) {
-                long before = of.bytes();
-                offsetCount -= of.remove(removed.topic(), removed.partition()) ? 1 : 0;
-                memory.add(removed.groupId(), of.bytes() - before);
-                if (of.isEmpty()) {
+            GroupOffsets entry = offsets.get(removed.groupId());
+            if (entry != null) {
+                long before = entry.bytes();
+                offsetCount -= entry.remove(removed.topic(), removed.partition()) ? 1 : 0;
+                memory.add(removed.groupId(), entry.bytes() - before);
+                if (entry.isEmpty()) {
                     offsets.remove(removed.groupId());
                 }
             }
@@ -74,9 +74,9 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
                 groups.remove(removed.groupId());
                 onChanged(removed.groupId());
             }
-        } else if (record instanceof ConsumerGroupRecord of) {
-            apply(of);
-            onChanged(of.groupId());
+        } else if (record instanceof ConsumerGroupRecord entry) {
+            apply(entry);
+            onChanged(entry.groupId());
         }
     }
 
@@ -191,9 +191,9 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         if (group != null) {
             group.snapshot(records);
         }
-        GroupOffsets of = offsets.get(groupId);
-        if (of != null) {
-            of.forEach((topic, topicId, partition, offset) ->
+        GroupOffsets entry = offsets.get(groupId);
+        if (entry != null) {
+            entry.forEach((topic, topicId, partition, offset) ->
                     records.accept(new OffsetCommitted(groupId, topic, topicId, partition, offset)));
         }
         pending.snapshot(groupId, records);
@@ -207,9 +207,9 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         if (groups.get(groupId) instanceof ClassicGroup known) {
             return known;
         }
-        ClassicGroup made = new ClassicGroup(groupId, config);
-        groups.put(groupId, made);
-        return made;
+        ClassicGroup created = new ClassicGroup(groupId, config);
+        groups.put(groupId, created);
+        return created;
     }
 
     /** Discards an empty classic group that was never written to the log. */

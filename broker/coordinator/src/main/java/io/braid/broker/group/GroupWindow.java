@@ -64,25 +64,25 @@ public final class GroupWindow {
     /**
      * Builds a page.
      *
-     * @param stretch the coordinator's result for the same cursor, size and visible topics
+     * @param page the coordinator's result for the same cursor, size and visible topics
      * @param max the number of partitions to scan
      * @param visible selects the topics to include, by name
      */
     public static GroupWindow of(
-            GroupStretch stretch, TopicPlace from, int max, ClusterImage image, Predicate<String> visible) {
+            GroupStretch page, TopicPlace from, int max, ClusterImage image, Predicate<String> visible) {
         GroupWindow window = new GroupWindow(from, max);
-        for (Committed committed : stretch.topics()) {
+        for (Committed committed : page.topics()) {
             window.candidate(committed.topic()).committed = Optional.of(committed);
         }
-        List<Holding> holdings = stretch.holdings();
-        for (int i = 0; i < holdings.size(); i++) {
+        List<Holding> assignments = page.holdings();
+        for (int i = 0; i < assignments.size(); i++) {
             int member = i;
-            PartitionSet has = holdings.get(i).partitions().apply(image);
+            PartitionSet has = assignments.get(i).partitions().apply(image);
             has.forEach((id, partitions) -> image.topic(id)
                     .filter(topic -> visible.test(topic.name()))
                     .ifPresent(topic -> window.add(topic, member, partitions)));
         }
-        window.walk(stretch.end());
+        window.walk(page.end());
         return window;
     }
 

@@ -16,22 +16,22 @@ final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseD
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> known = turn.group(groupId());
+    public void decide(Turn context) {
+        Optional<Group> known = context.group(groupId());
         if (known.isPresent() && known.get() instanceof ConsumerGroup other) {
-            other.classicHeartbeat(turn, request(), from, reply());
+            other.classicHeartbeat(context, request(), from, reply());
             return;
         }
         Errors error = Errors.UNKNOWN_MEMBER_ID;
         if (groupId().isEmpty()) {
             error = Errors.INVALID_GROUP_ID;
         } else if (known.isPresent() && known.get() instanceof ClassicGroup group) {
-            error = beat(turn, group);
+            error = beat(context, group);
         }
-        turn.answer(reply(), new HeartbeatResponseData().setErrorCode(error.code()));
+        context.answer(reply(), new HeartbeatResponseData().setErrorCode(error.code()));
     }
 
-    private Errors beat(Turn turn, ClassicGroup group) {
+    private Errors beat(Turn context, ClassicGroup group) {
         Errors error = group.checkMember(request().memberId(), request().groupInstanceId());
         if (error != Errors.NONE) {
             return error;
@@ -39,7 +39,7 @@ final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseD
         if (request().generationId() != group.generation()) {
             return Errors.ILLEGAL_GENERATION;
         }
-        group.heard(group.member(request().memberId()).orElseThrow(), turn.nowMs());
+        group.heard(group.member(request().memberId()).orElseThrow(), context.nowMs());
         return group.state() == ClassicState.PREPARING ? Errors.REBALANCE_IN_PROGRESS : Errors.NONE;
     }
 }

@@ -32,75 +32,75 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> known = turn.group(groupId());
+    public void decide(Turn context) {
+        Optional<Group> known = context.group(groupId());
         if (groupId().isEmpty()) {
-            fail(turn, Errors.INVALID_GROUP_ID);
+            fail(context, Errors.INVALID_GROUP_ID);
         } else if (request().sessionTimeoutMs() < config.minSessionTimeoutMs()
                 || request().sessionTimeoutMs() > config.maxSessionTimeoutMs()) {
-            fail(turn, Errors.INVALID_SESSION_TIMEOUT);
+            fail(context, Errors.INVALID_SESSION_TIMEOUT);
         } else if (known.isEmpty() && !request().memberId().isEmpty()) {
-            fail(turn, Errors.UNKNOWN_MEMBER_ID);
+            fail(context, Errors.UNKNOWN_MEMBER_ID);
         } else if (known.isPresent() && known.get() instanceof ConsumerGroup other && !other.isEmpty()) {
-            other.classicJoin(turn, request(), from, reply());
+            other.classicJoin(context, request(), from, reply());
         } else {
-            known.filter(ConsumerGroup.class::isInstance).ifPresent(group -> group.remove(turn));
-            ClassicGroup group = turn.state().classicFor(groupId());
-            join(turn, group, known.filter(ClassicGroup.class::isInstance).isEmpty());
-            group.forgetIfUnused(turn);
+            known.filter(ConsumerGroup.class::isInstance).ifPresent(group -> group.remove(context));
+            ClassicGroup group = context.state().classicFor(groupId());
+            join(context, group, known.filter(ClassicGroup.class::isInstance).isEmpty());
+            group.forgetIfUnused(context);
         }
     }
 
-    private void join(Turn turn, ClassicGroup group, boolean newGroup) {
+    private void join(Turn context, ClassicGroup group, boolean newGroup) {
         String memberId = request().memberId();
         String instanceId = instanceId();
         if (!hasRoom(group)) {
-            turn.answer(reply(), ClassicAnswers.joinFailed("", Errors.GROUP_MAX_SIZE_REACHED));
+            context.answer(reply(), ClassicAnswers.joinFailed("", Errors.GROUP_MAX_SIZE_REACHED));
         } else if (!suits(group)) {
-            fail(turn, Errors.INCONSISTENT_GROUP_PROTOCOL);
-        } else if (!hasMemory(turn, group, newGroup)) {
-            fail(turn, Errors.GROUP_MAX_SIZE_REACHED);
+            fail(context, Errors.INCONSISTENT_GROUP_PROTOCOL);
+        } else if (!hasMemory(context, group, newGroup)) {
+            fail(context, Errors.GROUP_MAX_SIZE_REACHED);
         } else if (memberId.isEmpty() && !instanceId.isEmpty()) {
-            joinStatic(turn, group, instanceId);
+            joinStatic(context, group, instanceId);
         } else if (memberId.isEmpty()) {
-            joinNew(turn, group);
+            joinNew(context, group);
         } else if (instanceId.isEmpty() && group.pending().remove(memberId)) {
-            add(turn, group, new ClassicMember(memberId, instanceId));
+            add(context, group, new ClassicMember(memberId, instanceId));
         } else {
             Errors error = group.checkMember(memberId, instanceId);
             if (error == Errors.NONE) {
-                rejoin(turn, group, group.member(memberId).orElseThrow());
+                rejoin(context, group, group.member(memberId).orElseThrow());
             } else {
-                fail(turn, error);
+                fail(context, error);
             }
         }
     }
 
     // ---- joining
 
-    private void joinNew(Turn turn, ClassicGroup group) {
-        String memberId = turn.newMemberId(from.clientId());
+    private void joinNew(Turn context, ClassicGroup group) {
+        String memberId = context.newMemberId(from.clientId());
         if (from.version() < MEMBER_ID_FIRST) {
-            add(turn, group, new ClassicMember(memberId, ""));
+            add(context, group, new ClassicMember(memberId, ""));
         } else if (group.pending().isFull()) {
-            fail(turn, Errors.GROUP_MAX_SIZE_REACHED);
+            fail(context, Errors.GROUP_MAX_SIZE_REACHED);
         } else {
-            group.pending().add(memberId, turn.nowMs() + request().sessionTimeoutMs());
-            turn.answer(reply(), ClassicAnswers.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED));
+            group.pending().add(memberId, context.nowMs() + request().sessionTimeoutMs());
+            context.answer(reply(), ClassicAnswers.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED));
         }
     }
 
-    private void joinStatic(Turn turn, ClassicGroup group, String instanceId) {
-        ClassicMember now = new ClassicMember(turn.newMemberId(instanceId), instanceId);
+    private void joinStatic(Turn context, ClassicGroup group, String instanceId) {
+        ClassicMember now = new ClassicMember(context.newMemberId(instanceId), instanceId);
         Optional<ClassicMember> before = group.memberOfInstance(instanceId);
         if (before.isEmpty()) {
-            add(turn, group, now);
+            add(context, group, now);
         } else {
-            replace(turn, group, before.get(), now);
+            replace(context, group, before.get(), now);
         }
     }
 
-    private void add(Turn turn, ClassicGroup group, ClassicMember member) {
+    private void add(Turn context, ClassicGroup group, ClassicMember member) {
         if (group.members().isEmpty()) {
             group.protocolType(request().protocolType());
         }
@@ -111,30 +111,30 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         if (group.leader().isEmpty()) {
             group.leader(member.memberId());
         }
-        group.heard(member, turn.nowMs(), NEW_MEMBER_SESSION_MS);
+        group.heard(member, context.nowMs(), NEW_MEMBER_SESSION_MS);
         group.rebalance().onAdded();
-        group.rebalance().prepare(turn);
+        group.rebalance().prepare(context);
     }
 
     /**
      * Replaces a static member with its restarted instance. A stable group does not rebalance (KIP-345), and a leader
      * is told to skip the assignment (KIP-814).
      */
-    private void replace(Turn turn, ClassicGroup group, ClassicMember before, ClassicMember now) {
+    private void replace(Turn context, ClassicGroup group, ClassicMember before, ClassicMember now) {
         boolean led = group.leader().equals(before.memberId());
-        group.rebalance().answerWaiting(turn, before, Errors.FENCED_INSTANCE_ID);
+        group.rebalance().answerWaiting(context, before, Errors.FENCED_INSTANCE_ID);
         describe(now);
         now.assignment(before.assignment());
         group.rebalance().replaced(before, now);
         group.replace(before, now);
-        group.heard(now, turn.nowMs());
+        group.heard(now, context.nowMs());
         if (group.state() == ClassicState.STABLE
-                && group.rebalance().selectProtocol(turn.image()).equals(group.protocol())) {
-            turn.write(group.record(turn.nowMs()));
-            turn.answer(reply(), replaced(group, now, led ? before.memberId() : group.leader(), led));
+                && group.rebalance().selectProtocol(context.image()).equals(group.protocol())) {
+            context.write(group.record(context.nowMs()));
+            context.answer(reply(), replaced(group, now, led ? before.memberId() : group.leader(), led));
         } else {
             now.joining(reply());
-            group.rebalance().prepare(turn);
+            group.rebalance().prepare(context);
         }
     }
 
@@ -145,26 +145,26 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                 : answer.setMembers(List.of()).setLeader(leaderBefore); // a non-leader does not compute an assignment
     }
 
-    private void rejoin(Turn turn, ClassicGroup group, ClassicMember member) {
+    private void rejoin(Turn context, ClassicGroup group, ClassicMember member) {
         boolean same =
                 member.protocols().equals(ClassicMember.protocolsOf(request().protocols()));
-        boolean answerable = (group.state() == ClassicState.COMPLETING && same)
+        boolean noRebalance = (group.state() == ClassicState.COMPLETING && same)
                 || (group.state() == ClassicState.STABLE
                         && same
                         && !group.leader().equals(member.memberId()));
-        if (answerable) {
+        if (noRebalance) {
             // The member lost the response, or rejoined unnecessarily.
-            group.heard(member, turn.nowMs());
-            turn.answer(reply(), group.rebalance().joined(member));
+            group.heard(member, context.nowMs());
+            context.answer(reply(), group.rebalance().joined(member));
             return;
         }
         group.change(member, this::describe);
         if (member.isJoining()) {
-            turn.answer(
+            context.answer(
                     member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), Errors.REBALANCE_IN_PROGRESS));
         }
         member.joining(reply());
-        group.rebalance().prepare(turn);
+        group.rebalance().prepare(context);
     }
 
     // ---- admission
@@ -180,7 +180,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         return known.isPresent() || group.members().size() < config.maxSize();
     }
 
-    private boolean hasMemory(Turn turn, ClassicGroup group, boolean newGroup) {
+    private boolean hasMemory(Turn context, ClassicGroup group, boolean newGroup) {
         Optional<ClassicMember> known =
                 group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
         String memberId = known.map(ClassicMember::memberId)
@@ -192,12 +192,13 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                 from.clientHost(),
                 ClassicMember.protocolsOf(request().protocols()));
         if (known.isPresent()) {
-            return turn.admits(groupId(), from.user(), moreBytes - known.get().bytes(), Growth.EXISTING);
+            return context.admits(
+                    groupId(), from.user(), moreBytes - known.get().bytes(), Growth.EXISTING);
         }
         if (newGroup) {
             moreBytes += group.bytes() + Footprint.of(request().protocolType());
         }
-        return turn.admits(groupId(), from.user(), moreBytes, Growth.NEW);
+        return context.admits(groupId(), from.user(), moreBytes, Growth.NEW);
     }
 
     /** Returns whether the joining member shares a protocol with all other members. */
@@ -233,7 +234,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         return Objects.requireNonNullElse(request().groupInstanceId(), "");
     }
 
-    private void fail(Turn turn, Errors error) {
-        turn.answer(reply(), ClassicAnswers.joinFailed(request().memberId(), error));
+    private void fail(Turn context, Errors error) {
+        context.answer(reply(), ClassicAnswers.joinFailed(request().memberId(), error));
     }
 }

@@ -27,9 +27,9 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
     }
 
     @Override
-    public void decide(Turn turn) {
+    public void decide(Turn context) {
         if (groupId().isEmpty()) {
-            turn.answer(reply(), new LeaveGroupResponseData().setErrorCode(Errors.INVALID_GROUP_ID.code()));
+            context.answer(reply(), new LeaveGroupResponseData().setErrorCode(Errors.INVALID_GROUP_ID.code()));
             return;
         }
         List<MemberIdentity> leaving = from.version() >= BATCHED
@@ -40,7 +40,8 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
             results.add(new MemberResponse()
                     .setMemberId(member.memberId())
                     .setGroupInstanceId(member.groupInstanceId())
-                    .setErrorCode(leave(turn, turn.group(groupId()), member).code()));
+                    .setErrorCode(
+                            leave(context, context.group(groupId()), member).code()));
         }
         LeaveGroupResponseData answer = new LeaveGroupResponseData();
         if (from.version() >= BATCHED) {
@@ -48,21 +49,21 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
         } else {
             answer.setErrorCode(results.get(0).errorCode());
         }
-        turn.answer(reply(), answer);
+        context.answer(reply(), answer);
     }
 
-    private Errors leave(Turn turn, Optional<Group> known, MemberIdentity member) {
+    private Errors leave(Turn context, Optional<Group> known, MemberIdentity member) {
         if (known.isEmpty()) {
             return Errors.UNKNOWN_MEMBER_ID;
         }
         if (known.get() instanceof ConsumerGroup other) {
-            return other.classicLeave(turn, member, from);
+            return other.classicLeave(context, member, from);
         }
         ClassicGroup group = (ClassicGroup) known.get();
         String instanceId = Objects.requireNonNullElse(member.groupInstanceId(), "");
         if (instanceId.isEmpty() && group.pending().remove(member.memberId())) {
-            group.rebalance().completeIfAllJoined(turn);
-            group.forgetIfUnused(turn);
+            group.rebalance().completeIfAllJoined(context);
+            group.forgetIfUnused(context);
             return Errors.NONE;
         }
         Optional<ClassicMember> of =
@@ -74,7 +75,7 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
         if (!byInstanceAlone && !of.get().memberId().equals(member.memberId())) {
             return Errors.FENCED_INSTANCE_ID;
         }
-        group.rebalance().remove(turn, of.get());
+        group.rebalance().remove(context, of.get());
         return Errors.NONE;
     }
 }

@@ -27,21 +27,21 @@ final class LookAtPartitions extends GroupCall<TopicPlace, GroupStretch> {
     }
 
     @Override
-    public void decide(Turn turn) {
-        if (!turn.exists(groupId())) {
-            turn.fail(reply(), Errors.GROUP_ID_NOT_FOUND);
+    public void decide(Turn context) {
+        if (!context.exists(groupId())) {
+            context.fail(reply(), Errors.GROUP_ID_NOT_FOUND);
             return;
         }
-        List<Holding> holdings = turn.group(groupId())
+        List<Holding> assignments = context.group(groupId())
                 .map(group -> group.holdings(0, Integer.MAX_VALUE))
                 .orElse(List.of());
         List<Committed> topics = new ArrayList<>();
-        TopicPlace end = committed(turn, topics);
-        turn.answer(reply(), new GroupStretch(topics, holdings, end));
+        TopicPlace end = committed(context, topics);
+        context.answer(reply(), new GroupStretch(topics, assignments, end));
     }
 
-    private TopicPlace committed(Turn turn, List<Committed> to) {
-        GroupOffsets offsets = turn.state().offsets(groupId());
+    private TopicPlace committed(Turn context, List<Committed> to) {
+        GroupOffsets offsets = context.state().offsets(groupId());
         int room = max;
         if (offsets == null) {
             return TopicPlace.START;
@@ -53,7 +53,7 @@ final class LookAtPartitions extends GroupCall<TopicPlace, GroupStretch> {
             if (room == 0) {
                 return new TopicPlace(name, 0);
             }
-            Optional<TopicImage> topic = turn.image().topic(name).filter(known -> offsets.has(name, known.id()));
+            Optional<TopicImage> topic = context.image().topic(name).filter(known -> offsets.has(name, known.id()));
             if (topic.isEmpty()) {
                 continue; // the topic was just deleted
             }

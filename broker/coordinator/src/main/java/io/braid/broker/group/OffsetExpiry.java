@@ -25,27 +25,27 @@ final class OffsetExpiry {
         return sweep.nextMs();
     }
 
-    void poll(Turn turn) {
-        sweep.poll(turn.nowMs(), turn.state()::groupIds, groupId -> expire(turn, groupId));
+    void poll(Turn context) {
+        sweep.poll(context.nowMs(), context.state()::groupIds, groupId -> expire(context, groupId));
     }
 
-    private void expire(Turn turn, String groupId) {
-        GroupOffsets offsets = turn.state().offsets(groupId);
-        Group group = turn.group(groupId).orElse(null);
+    private void expire(Turn context, String groupId) {
+        GroupOffsets offsets = context.state().offsets(groupId);
+        Group group = context.group(groupId).orElse(null);
         if (offsets != null) {
             offsets.forEach((name, topicId, partition, offset) -> {
-                boolean gone = turn.image().topic(topicId).isEmpty();
-                boolean kept = turn.state().pending().has(groupId, name, topicId, partition)
+                boolean topicDeleted = context.image().topic(topicId).isEmpty();
+                boolean kept = context.state().pending().has(groupId, name, topicId, partition)
                         || (group != null && group.isSubscribedTo(topicId, name));
-                if (gone || (!kept && isExpired(group, offset, turn.nowMs()))) {
-                    turn.write(new OffsetRemoved(groupId, name, topicId, partition));
+                if (topicDeleted || (!kept && isExpired(group, offset, context.nowMs()))) {
+                    context.write(new OffsetRemoved(groupId, name, topicId, partition));
                 }
             });
         }
-        boolean nothingLeft =
-                turn.state().offsets(groupId) == null && !turn.state().pending().has(groupId);
+        boolean nothingLeft = context.state().offsets(groupId) == null
+                && !context.state().pending().has(groupId);
         if (group != null && group.isEmpty() && nothingLeft && !group.isWaiting()) {
-            group.remove(turn);
+            group.remove(context);
         }
     }
 

@@ -29,35 +29,35 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
     }
 
     @Override
-    public void decide(Turn turn) {
-        Optional<Group> known = turn.group(groupId());
+    public void decide(Turn context) {
+        Optional<Group> known = context.group(groupId());
         if (groupId().isEmpty()) {
-            fail(turn, Errors.INVALID_GROUP_ID);
+            fail(context, Errors.INVALID_GROUP_ID);
         } else if (known.isEmpty()) {
-            fail(turn, Errors.UNKNOWN_MEMBER_ID);
+            fail(context, Errors.UNKNOWN_MEMBER_ID);
         } else if (known.get() instanceof ConsumerGroup other) {
-            other.classicSync(turn, request(), from, reply());
+            other.classicSync(context, request(), from, reply());
         } else if (known.get() instanceof ClassicGroup group) {
-            sync(turn, group);
+            sync(context, group);
         }
     }
 
-    private void sync(Turn turn, ClassicGroup group) {
+    private void sync(Turn context, ClassicGroup group) {
         Errors error = check(group);
         if (error != Errors.NONE) {
-            fail(turn, error);
+            fail(context, error);
             return;
         }
         ClassicMember member = group.member(request().memberId()).orElseThrow();
-        group.heard(member, turn.nowMs());
+        group.heard(member, context.nowMs());
         group.rebalance().onSynced(member);
         if (group.state() == ClassicState.STABLE) {
-            turn.answer(reply(), synced(group, member));
+            context.answer(reply(), synced(group, member));
             return;
         }
         member.syncing(reply());
         if (group.leader().equals(member.memberId())) {
-            finish(turn, group);
+            finish(context, group);
         }
     }
 
@@ -77,11 +77,11 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
     }
 
     /** Returns whether the request has the field (from version 5, KIP-559) and its value differs from the group's. */
-    private static boolean differs(String said, String is) {
-        return said != null && !said.equals(is);
+    private static boolean differs(String requested, String expected) {
+        return requested != null && !requested.equals(expected);
     }
 
-    private void finish(Turn turn, ClassicGroup group) {
+    private void finish(Turn context, ClassicGroup group) {
         Map<String, byte[]> given = new HashMap<>();
         for (SyncGroupRequestAssignment assignment : request().assignments()) {
             given.put(assignment.memberId(), assignment.assignment());
@@ -92,24 +92,26 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
             bytes += member.assignment().length
                     + member.metadata(group.protocol()).orElse(ClassicMember.NOTHING).length;
         }
-        ClassicGroupChanged record = group.record(turn.nowMs());
+        ClassicGroupChanged record = group.record(context.nowMs());
         boolean tooLarge = bytes > MAX_GROUP_BYTES;
-        if (tooLarge || !turn.admits(groupId(), from.user(), group.growth(record), Growth.EXISTING)) {
+        if (tooLarge || !context.admits(groupId(), from.user(), group.growth(record), Growth.EXISTING)) {
             for (ClassicMember member : group.members()) {
                 member.assignment(ClassicMember.NOTHING);
                 group.rebalance()
                         .answerWaiting(
-                                turn, member, tooLarge ? Errors.UNKNOWN_SERVER_ERROR : Errors.GROUP_MAX_SIZE_REACHED);
-                group.heard(member, turn.nowMs());
+                                context,
+                                member,
+                                tooLarge ? Errors.UNKNOWN_SERVER_ERROR : Errors.GROUP_MAX_SIZE_REACHED);
+                group.heard(member, context.nowMs());
             }
-            group.rebalance().prepare(turn);
+            group.rebalance().prepare(context);
             return;
         }
-        turn.write(record);
+        context.write(record);
         for (ClassicMember member : group.members()) {
             if (member.isSyncing()) {
-                group.heard(member, turn.nowMs());
-                turn.answer(member.takeSyncing(), synced(group, member));
+                group.heard(member, context.nowMs());
+                context.answer(member.takeSyncing(), synced(group, member));
             }
         }
     }
@@ -121,7 +123,7 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
                 .setAssignment(member.assignment());
     }
 
-    private void fail(Turn turn, Errors error) {
-        turn.answer(reply(), new SyncGroupResponseData().setErrorCode(error.code()));
+    private void fail(Turn context, Errors error) {
+        context.answer(reply(), new SyncGroupResponseData().setErrorCode(error.code()));
     }
 }

@@ -183,8 +183,8 @@ class ClassicGroupTest {
     @Test
     void followerRejoiningWithSameMetadataCausesNoRebalance() {
         List<String> members = stableGroup("g", 2);
-        Sent<JoinGroupResponseData> again = driver.join("g", members.get(1));
-        assertThat(again.answer.generationId()).isEqualTo(2);
+        Sent<JoinGroupResponseData> retry = driver.join("g", members.get(1));
+        assertThat(retry.answer.generationId()).isEqualTo(2);
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.NONE);
     }
 
@@ -249,8 +249,8 @@ class ClassicGroupTest {
         assertThat(text(waiting.answer.assignment())).isEqualTo(two.answer.memberId());
         assertThat(text(leaders.answer.assignment())).isEqualTo(one.answer.memberId());
         assertThat(leaders.answer.protocolName()).isEqualTo("range");
-        Sent<SyncGroupResponseData> again = driver.sync("g", 2, two.answer.memberId());
-        assertThat(text(again.answer.assignment())).isEqualTo(two.answer.memberId());
+        Sent<SyncGroupResponseData> retry = driver.sync("g", 2, two.answer.memberId());
+        assertThat(text(retry.answer.assignment())).isEqualTo(two.answer.memberId());
     }
 
     @Test

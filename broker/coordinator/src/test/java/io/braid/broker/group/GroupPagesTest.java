@@ -95,7 +95,7 @@ class GroupPagesTest {
                 }
             }
         }
-        List<Holding> holdings = IntStream.range(0, owned.size())
+        List<Holding> assignments = IntStream.range(0, owned.size())
                 .mapToObj(
                         i -> new Holding(new GroupMember("m" + i, "", "", ""), image -> PartitionSet.of(owned.get(i))))
                 .toList();
@@ -111,7 +111,7 @@ class GroupPagesTest {
                     ? new GroupStretch(List.of(), List.of(), TopicPlace.START)
                     : sent.answer;
             GroupWindow page = GroupWindow.of(
-                    new GroupStretch(known.topics(), holdings, known.end()), from, max, driver.image(), visible);
+                    new GroupStretch(known.topics(), assignments, known.end()), from, max, driver.image(), visible);
             found.addAll(page.rows());
             assertThat(page.rows()).hasSizeLessThanOrEqualTo(max);
             next = page.next();

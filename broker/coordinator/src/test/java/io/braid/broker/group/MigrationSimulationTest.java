@@ -237,7 +237,7 @@ class MigrationSimulationTest {
                         .setMemberId(id)
                         .setGenerationId(epoch);
                 HeartbeatResponseData beat =
-                        h.call((turn, reply) -> new Heartbeat(request, from(4), reply).decide(turn));
+                        h.call((context, reply) -> new Heartbeat(request, from(4), reply).decide(context));
                 onError(Errors.forCode(beat.errorCode()));
             }
         }
@@ -278,7 +278,7 @@ class MigrationSimulationTest {
                             .setMetadata(bytes(subscription)));
             joinSent = true;
             h.<JoinGroupResponseData>ask(
-                    (turn, reply) -> new JoinGroup(request, from(9), h.config, reply).decide(turn), joining::add);
+                    (context, reply) -> new JoinGroup(request, from(9), h.config, reply).decide(context), joining::add);
         }
 
         private void onJoined(JoinGroupResponseData response) {
@@ -310,7 +310,7 @@ class MigrationSimulationTest {
             joined = null;
             syncSent = true;
             h.<SyncGroupResponseData>ask(
-                    (turn, reply) -> new SyncGroup(request, from(5), reply).decide(turn), syncing::add);
+                    (context, reply) -> new SyncGroup(request, from(5), reply).decide(context), syncing::add);
         }
 
         /** Assigns cooperatively: a partition that moves is revoked in this round and assigned in the next. */
@@ -373,7 +373,8 @@ class MigrationSimulationTest {
             LeaveGroupRequestData request = new LeaveGroupRequestData()
                     .setGroupId(GroupHarness.GROUP)
                     .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(id)));
-            LeaveGroupResponseData left = h.call((turn, reply) -> new LeaveGroup(request, from(5), reply).decide(turn));
+            LeaveGroupResponseData left =
+                    h.call((context, reply) -> new LeaveGroup(request, from(5), reply).decide(context));
             assertEquals(1, left.members().size());
         }
 

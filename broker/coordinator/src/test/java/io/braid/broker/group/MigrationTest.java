@@ -195,12 +195,12 @@ class MigrationTest {
         assertEquals(2, had.size());
         String former = a.id;
 
-        Classic again = new Classic();
-        again.instance = "i";
-        again.join();
+        Classic retry = new Classic();
+        retry.instance = "i";
+        retry.join();
 
-        assertFalse(again.id.equals(former));
-        assertEquals(had, again.sync());
+        assertFalse(retry.id.equals(former));
+        assertEquals(had, retry.sync());
         assertEquals(Errors.FENCED_INSTANCE_ID, a.heartbeat());
         ConsumerGroupHeartbeatResponseData upgraded =
                 h.heartbeat(join("new", "orders").setInstanceId("i"));
@@ -270,7 +270,7 @@ class MigrationTest {
             request.members().add(new LeaveGroupRequestData.MemberIdentity().setMemberId(id));
         }
         LeaveGroupResponseData left =
-                h.call((turn, reply) -> new LeaveGroup(request, from((short) 5), reply).decide(turn));
+                h.call((context, reply) -> new LeaveGroup(request, from((short) 5), reply).decide(context));
         return left.members().stream().map(m -> Errors.forCode(m.errorCode())).toList();
     }
 
@@ -314,8 +314,8 @@ class MigrationTest {
                     .add(new JoinGroupRequestData.JoinGroupRequestProtocol()
                             .setName(COOPERATIVE)
                             .setMetadata(bytes(subscription)));
-            JoinGroupResponseData joined =
-                    h.callLater((turn, reply) -> new JoinGroup(request, from(VERSION), h.config, reply).decide(turn));
+            JoinGroupResponseData joined = h.callLater(
+                    (context, reply) -> new JoinGroup(request, from(VERSION), h.config, reply).decide(context));
             answers.add(joined);
             id = joined.memberId();
             if (joined.errorCode() == Errors.NONE.code()) {
@@ -345,7 +345,7 @@ class MigrationTest {
                                                 .serializeAssignment(all))));
             }
             SyncGroupResponseData synced =
-                    h.callLater((turn, reply) -> new SyncGroup(request, from((short) 5), reply).decide(turn));
+                    h.callLater((context, reply) -> new SyncGroup(request, from((short) 5), reply).decide(context));
             assertEquals(Errors.NONE, Errors.forCode(synced.errorCode()));
             assertArrayEquals(
                     new String[] {protocolType, COOPERATIVE},
@@ -366,7 +366,7 @@ class MigrationTest {
                     .setGroupInstanceId(instance)
                     .setGenerationId(generation);
             HeartbeatResponseData beat =
-                    h.call((turn, reply) -> new Heartbeat(request, from((short) 4), reply).decide(turn));
+                    h.call((context, reply) -> new Heartbeat(request, from((short) 4), reply).decide(context));
             return Errors.forCode(beat.errorCode());
         }
 

@@ -340,14 +340,14 @@ class OffsetsTest {
     }
 
     private OffsetDeleteResponseData delete(String group, String... topics) {
-        OffsetDeleteRequestTopicCollection asked = new OffsetDeleteRequestTopicCollection();
+        OffsetDeleteRequestTopicCollection requested = new OffsetDeleteRequestTopicCollection();
         for (String topic : topics) {
-            asked.add(new OffsetDeleteRequestTopic()
+            requested.add(new OffsetDeleteRequestTopic()
                     .setName(topic)
                     .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(0))));
         }
         OffsetDeleteRequestData request =
-                new OffsetDeleteRequestData().setGroupId(group).setTopics(asked);
+                new OffsetDeleteRequestData().setGroupId(group).setTopics(requested);
         return driver.ask((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, t -> true, reply))
                 .answer;
     }

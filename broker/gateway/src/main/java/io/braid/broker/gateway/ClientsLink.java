@@ -149,9 +149,9 @@ final class ClientsLink {
     void tell(ClientNotice notice, Consumer<ConnectionState> endFetchWait) {
         switch (notice.news()) {
             case GONE -> {
-                Client gone = clients.remove(notice.connection());
-                if (gone != null) {
-                    gone.state.markClosed();
+                Client removed = clients.remove(notice.connection());
+                if (removed != null) {
+                    removed.state.markClosed();
                 }
             }
             case WAITS_NO_LONGER -> {

@@ -22,9 +22,9 @@ final class ConsumerGroupDescribeRouting
 
     @Override
     ConsumerGroupDescribeRequestData request(
-            ClusterMap map, ConsumerGroupDescribeRequestData whole, List<Row<String>> rows) {
+            ClusterMap map, ConsumerGroupDescribeRequestData original, List<Row<String>> rows) {
         return new ConsumerGroupDescribeRequestData()
-                .setIncludeAuthorizedOperations(whole.includeAuthorizedOperations())
+                .setIncludeAuthorizedOperations(original.includeAuthorizedOperations())
                 .setGroupIds(rows.stream().map(Row::data).toList());
     }
 
@@ -51,7 +51,7 @@ final class ConsumerGroupDescribeRouting
     }
 
     @Override
-    DescribedGroup failed(Row<String> asked, Errors error) {
-        return new DescribedGroup().setGroupId(asked.name()).setErrorCode(error.code());
+    DescribedGroup failed(Row<String> requested, Errors error) {
+        return new DescribedGroup().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

@@ -25,7 +25,7 @@ final class DeleteGroupsRouting
     }
 
     @Override
-    DeleteGroupsRequestData request(ClusterMap map, DeleteGroupsRequestData whole, List<Row<String>> rows) {
+    DeleteGroupsRequestData request(ClusterMap map, DeleteGroupsRequestData original, List<Row<String>> rows) {
         return new DeleteGroupsRequestData()
                 .setGroupsNames(rows.stream().map(Row::data).toList());
     }
@@ -55,7 +55,7 @@ final class DeleteGroupsRouting
     }
 
     @Override
-    DeletableGroupResult failed(Row<String> asked, Errors error) {
-        return new DeletableGroupResult().setGroupId(asked.name()).setErrorCode(error.code());
+    DeletableGroupResult failed(Row<String> requested, Errors error) {
+        return new DeletableGroupResult().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

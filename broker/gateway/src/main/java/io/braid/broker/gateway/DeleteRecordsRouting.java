@@ -39,7 +39,7 @@ final class DeleteRecordsRouting
 
     @Override
     DeleteRecordsRequestData request(
-            ClusterMap map, DeleteRecordsRequestData whole, List<Row<DeleteRecordsPartition>> rows) {
+            ClusterMap map, DeleteRecordsRequestData original, List<Row<DeleteRecordsPartition>> rows) {
         Map<String, DeleteRecordsTopic> topics = new LinkedHashMap<>();
         for (Row<DeleteRecordsPartition> row : rows) {
             topics.computeIfAbsent(row.name(), name -> new DeleteRecordsTopic().setName(name))
@@ -47,7 +47,7 @@ final class DeleteRecordsRouting
                     .add(row.data());
         }
         return new DeleteRecordsRequestData()
-                .setTimeoutMs(whole.timeoutMs())
+                .setTimeoutMs(original.timeoutMs())
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
@@ -84,9 +84,9 @@ final class DeleteRecordsRouting
     }
 
     @Override
-    DeleteRecordsPartitionResult failed(Row<DeleteRecordsPartition> asked, Errors error) {
+    DeleteRecordsPartitionResult failed(Row<DeleteRecordsPartition> requested, Errors error) {
         return new DeleteRecordsPartitionResult()
-                .setPartitionIndex(asked.partition())
+                .setPartitionIndex(requested.partition())
                 .setLowWatermark(-1)
                 .setErrorCode(error.code());
     }

@@ -20,9 +20,9 @@ final class DescribeGroupsRouting
     }
 
     @Override
-    DescribeGroupsRequestData request(ClusterMap map, DescribeGroupsRequestData whole, List<Row<String>> rows) {
+    DescribeGroupsRequestData request(ClusterMap map, DescribeGroupsRequestData original, List<Row<String>> rows) {
         return new DescribeGroupsRequestData()
-                .setIncludeAuthorizedOperations(whole.includeAuthorizedOperations())
+                .setIncludeAuthorizedOperations(original.includeAuthorizedOperations())
                 .setGroups(rows.stream().map(Row::data).toList());
     }
 
@@ -49,7 +49,7 @@ final class DescribeGroupsRouting
     }
 
     @Override
-    DescribedGroup failed(Row<String> asked, Errors error) {
-        return new DescribedGroup().setGroupId(asked.name()).setErrorCode(error.code());
+    DescribedGroup failed(Row<String> requested, Errors error) {
+        return new DescribedGroup().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

@@ -27,7 +27,8 @@ final class DescribeProducersRouting
     }
 
     @Override
-    DescribeProducersRequestData request(ClusterMap map, DescribeProducersRequestData whole, List<Row<Integer>> rows) {
+    DescribeProducersRequestData request(
+            ClusterMap map, DescribeProducersRequestData original, List<Row<Integer>> rows) {
         DescribeProducersRequestData request = new DescribeProducersRequestData();
         for (Row<Integer> row : rows) {
             TopicRequest topic = request.topics().find(row.name());
@@ -70,7 +71,7 @@ final class DescribeProducersRouting
     }
 
     @Override
-    PartitionResponse failed(Row<Integer> asked, Errors error) {
-        return new PartitionResponse().setPartitionIndex(asked.partition()).setErrorCode(error.code());
+    PartitionResponse failed(Row<Integer> requested, Errors error) {
+        return new PartitionResponse().setPartitionIndex(requested.partition()).setErrorCode(error.code());
     }
 }

@@ -22,7 +22,7 @@ final class DescribeTransactionsRouting
 
     @Override
     DescribeTransactionsRequestData request(
-            ClusterMap map, DescribeTransactionsRequestData whole, List<Row<String>> rows) {
+            ClusterMap map, DescribeTransactionsRequestData original, List<Row<String>> rows) {
         return new DescribeTransactionsRequestData()
                 .setTransactionalIds(rows.stream().map(Row::data).toList());
     }
@@ -52,7 +52,7 @@ final class DescribeTransactionsRouting
     }
 
     @Override
-    TransactionState failed(Row<String> asked, Errors error) {
-        return new TransactionState().setTransactionalId(asked.name()).setErrorCode(error.code());
+    TransactionState failed(Row<String> requested, Errors error) {
+        return new TransactionState().setTransactionalId(requested.name()).setErrorCode(error.code());
     }
 }

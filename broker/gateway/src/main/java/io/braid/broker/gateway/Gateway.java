@@ -41,7 +41,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
 
     private final int brokerId;
     private final MetadataSource metadata;
-    private final RequestHandler entrance;
+    private final RequestHandler localHandler;
     private final Consumer<ConnectionState> endFetchWait;
     private final ConnectOptions options;
     private final Settings settings;
@@ -55,7 +55,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
 
     /**
      * @param handlers the handlers of the regular listeners
-     * @param entrance receives the requests that this broker serves itself
+     * @param localHandler receives the requests that this broker serves itself
      * @param endFetchWait completes a client's waiting fetch with the available data; called on its event loop
      * @param options the options for connections to brokers
      */
@@ -63,13 +63,13 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             int brokerId,
             MetadataSource metadata,
             HandlerTable handlers,
-            RequestHandler entrance,
+            RequestHandler localHandler,
             Consumer<ConnectionState> endFetchWait,
             ConnectOptions options,
             Settings settings) {
         this.brokerId = brokerId;
         this.metadata = metadata;
-        this.entrance = entrance;
+        this.localHandler = localHandler;
         this.endFetchWait = endFetchWait;
         this.options = options;
         this.settings = settings;
@@ -106,9 +106,9 @@ public final class Gateway implements RequestHandler, AutoCloseable {
 
     @Override
     public void handle(RequestContext request) {
-        if (request.body() instanceof ApiVersionsRequestData asked) {
-            if (asked.nodeId() >= 0) {
-                asked.setNodeId(brokerId); // accept whichever node id the client expects
+        if (request.body() instanceof ApiVersionsRequestData requested) {
+            if (requested.nodeId() >= 0) {
+                requested.setNodeId(brokerId); // accept whichever node id the client expects
             }
             versions.handle(request);
         } else if (request.apiKey() == ApiKeys.FETCH.id) {
@@ -117,7 +117,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             routes.of(request.apiKey(), request.apiVersion())
                     .ifPresentOrElse(
                             routing -> client(request.connection()).pass(request, routing),
-                            () -> entrance.handle(request));
+                            () -> localHandler.handle(request));
         }
     }
 
@@ -142,14 +142,14 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private GatewayClient client(ConnectionState connection) {
         return connection.get(GatewayClient.class).orElseGet(() -> {
             EventLoop loop = (EventLoop) connection.eventLoop();
-            GatewayClient made = new GatewayClient(
+            GatewayClient created = new GatewayClient(
                     this,
                     connection,
                     links.computeIfAbsent(
                             loop,
                             of -> new PeerLinks(brokerId, threads.incrementAndGet(), of, options, metadata::image)));
-            connection.put(made);
-            return made;
+            connection.put(created);
+            return created;
         });
     }
 
@@ -162,7 +162,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     }
 
     RequestHandler entrance() {
-        return entrance;
+        return localHandler;
     }
 
     Settings settings() {

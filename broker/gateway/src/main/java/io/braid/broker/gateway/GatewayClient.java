@@ -98,17 +98,17 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
      * @param part must stay valid until the callback runs
      * @param wanted checked once the broker is connected; the part is not sent if it returns false
      */
-    void ask(int broker, RequestContext whole, ApiMessage part, BooleanSupplier wanted, Consumer<Served> served) {
+    void ask(int broker, RequestContext original, ApiMessage part, BooleanSupplier wanted, Consumer<Served> served) {
         if (broker == gateway.brokerId()) {
             gateway.entrance()
                     .handle(RequestContext.within(
-                            whole,
+                            original,
                             connection,
-                            whole.apiKey(),
-                            whole.apiVersion(),
-                            whole.clientId(),
+                            original.apiKey(),
+                            original.apiVersion(),
+                            original.clientId(),
                             part,
-                            part == whole.body() ? whole.sizeBytes() : recordBytes(part),
+                            part == original.body() ? original.sizeBytes() : recordBytes(part),
                             new Here(served)));
             return;
         }
@@ -126,9 +126,9 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
                 connection.listener(),
                 connection.principal(),
                 connection.remoteAddress(),
-                whole.clientId());
+                original.clientId());
         long mapVersion = gateway.map().image().version();
-        ClientRequest request = new ClientRequest(client, mapVersion, whole.apiVersion(), part);
+        ClientRequest request = new ClientRequest(client, mapVersion, original.apiVersion(), part);
         links.send(broker, request, wanted, (response, failure) -> {
             if (failure == null) {
                 Served answer = Served.of(response);
@@ -207,40 +207,41 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
     }
 
     @Override
-    public void send(Passage<Asked> passage, int broker, ApiMessage part) {
-        if (passage.stage == Passage.Stage.REPEATED
-                && passage.routing() instanceof ProduceRouting routing
+    public void send(Passage<Asked> forwarded, int broker, ApiMessage part) {
+        if (forwarded.stage == Passage.Stage.REPEATED
+                && forwarded.routing() instanceof ProduceRouting routing
                 && returned.precede((ProduceRequestData) part)) {
-            lane.onAnswer(passage, part, Optional.of(routing.allFailed(part, routing.lost())), nowMs());
+            lane.onAnswer(forwarded, part, Optional.of(routing.allFailed(part, routing.lost())), nowMs());
             return;
         }
-        Asked asked = passage.request();
+        Asked pending = forwarded.request();
         if (part instanceof ProduceRequestData) {
-            backpressure.onSent(asked.context);
+            backpressure.onSent(pending.context);
         }
-        ask(broker, asked.context, part, () -> lane.mayLeave(passage), served -> {
+        ask(broker, pending.context, part, () -> lane.mayLeave(forwarded), served -> {
             if (part instanceof ProduceRequestData) {
                 backpressure.onServed(served.muteMs());
             }
-            if (served.muteMs() > asked.context.muteMs()) {
-                asked.context.muteAfterAnswer(served.muteMs());
+            if (served.muteMs() > pending.context.muteMs()) {
+                pending.context.muteAfterAnswer(served.muteMs());
             }
             switch (served.result()) {
-                case UNSENT -> lane.onUnsent(passage, part, nowMs());
-                case LOST -> lane.onLost(passage, part, nowMs());
+                case UNSENT -> lane.onUnsent(forwarded, part, nowMs());
+                case LOST -> lane.onLost(forwarded, part, nowMs());
                 case CLOSED -> {
                     if (part instanceof ProduceRequestData && broker != gateway.brokerId()) {
                         lane.onLost(
-                                passage, part, nowMs()); // that broker is cut off from the cluster, but this one is not
+                                forwarded, part,
+                                nowMs()); // that broker is cut off from the cluster, but this one is not
                         return;
                     }
-                    if (!asked.ended) {
-                        asked.ended = true;
-                        asked.context.close(served.reason());
+                    if (!pending.ended) {
+                        pending.ended = true;
+                        pending.context.close(served.reason());
                     }
-                    lane.onAnswer(passage, part, Optional.empty(), nowMs());
+                    lane.onAnswer(forwarded, part, Optional.empty(), nowMs());
                 }
-                default -> lane.onAnswer(passage, part, served.answer(), nowMs());
+                default -> lane.onAnswer(forwarded, part, served.answer(), nowMs());
             }
         });
     }

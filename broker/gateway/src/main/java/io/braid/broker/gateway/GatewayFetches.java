@@ -74,15 +74,15 @@ final class GatewayFetches {
                     && context.apiVersion() >= FIRST_VERSION_WITH_SESSIONS
                     && tryChargeSession(HeapMeter.sessionBytes(request));
             lastId = !keeps ? lastId : lastId == Integer.MAX_VALUE ? 1 : lastId + 1;
-            SplitSession begun =
+            SplitSession started =
                     keeps ? new SplitSession(lastId, byId, session) : new SplitSession(SplitSession.NONE, byId);
             if (keeps) {
-                session = begun;
+                session = started;
             } else if (request.sessionId() != SplitSession.NONE) {
                 evictSession();
             }
-            begun.update(request);
-            new Round(context, request, begun, true).ask();
+            started.update(request);
+            new Round(context, request, started, true).ask();
         } else if (request.sessionId() != session.id() || session.id() == SplitSession.NONE) {
             done(context, new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         } else if (epoch != session.nextEpoch()) {

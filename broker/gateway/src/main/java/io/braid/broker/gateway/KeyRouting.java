@@ -25,7 +25,7 @@ final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Ro
         ApiMessage of(short version, ApiMessage request, Errors error);
     }
 
-    private final Place place;
+    private final Place kind;
     private final Function<Q, String> key;
     private final Function<R, Short> error;
     private final Failure failure;
@@ -37,8 +37,8 @@ final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Ro
      * @param ordered whether a delayed request could undo a later one; false where the coordinator detects this by
      *     the member's generation
      */
-    KeyRouting(Place place, Function<Q, String> key, Function<R, Short> error, Failure failure, boolean ordered) {
-        this.place = place;
+    KeyRouting(Place kind, Function<Q, String> key, Function<R, Short> error, Failure failure, boolean ordered) {
+        this.kind = kind;
         this.key = key;
         this.error = error;
         this.failure = failure;
@@ -54,17 +54,17 @@ final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Ro
 
     @Override
     public Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
-        return Map.of(row(request).map(row -> place.of(map, row)).orElse(map.self()), request);
+        return Map.of(row(request).map(row -> kind.of(map, row)).orElse(map.self()), request);
     }
 
     @Override
     public boolean servedBy(int broker, ClusterMap map, ApiMessage part) {
-        return row(part).map(row -> place.of(map, row) == broker).orElse(true);
+        return row(part).map(row -> kind.of(map, row) == broker).orElse(true);
     }
 
     @Override
     public Set<Subject> changed(ClusterMap map, ApiMessage part) {
-        return ordered ? row(part).map(row -> place.subject(map, row)).stream().collect(Collectors.toSet()) : Set.of();
+        return ordered ? row(part).map(row -> kind.subject(map, row)).stream().collect(Collectors.toSet()) : Set.of();
     }
 
     @Override
@@ -81,20 +81,20 @@ final class KeyRouting<Q extends ApiMessage, R extends ApiMessage> implements Ro
 
     @Override
     public ApiMessage unserved(short version, ApiMessage part) {
-        return failure.of(version, part, place.nobody());
+        return failure.of(version, part, kind.nobody());
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public Sorted sort(ClusterMap map, short version, ApiMessage part, ApiMessage answer, BooleanSupplier early) {
-        return place.moved(map, Row.of("", part), Errors.forCode(error.apply((R) answer)))
+        return kind.moved(map, Row.of("", part), Errors.forCode(error.apply((R) answer)))
                 ? Sorted.refused(part, answer)
                 : Sorted.settled(answer);
     }
 
     @Override
     public Sorted lost(ClusterMap map, short version, ApiMessage part) {
-        return Sorted.refused(part, failure.of(version, part, place.lost()));
+        return Sorted.refused(part, failure.of(version, part, kind.lost()));
     }
 
     @Override

@@ -44,7 +44,7 @@ final class Lane<T> {
          * later one or never. After a broker rejects a part unprocessed, it rejects all later ones until those sent
          * after this lane learned of the rejection.
          */
-        void send(Passage<T> passage, int broker, ApiMessage part);
+        void send(Passage<T> forwarded, int broker, ApiMessage part);
 
         /** Completes the client's request. The response is empty if the client expects none. */
         void answer(T request, Optional<ApiMessage> answer);
@@ -62,7 +62,7 @@ final class Lane<T> {
     private final Shell<T> shell;
     private final long holdMs;
     /** In arrival order, up to about 64; the first is never done. */
-    private final List<Passage<T>> passages = new ArrayList<>();
+    private final List<Passage<T>> requests = new ArrayList<>();
 
     private boolean advancing;
     private boolean closed;
@@ -74,62 +74,63 @@ final class Lane<T> {
     }
 
     /** Accepts a new request. */
-    void onRequest(Passage<T> passage) {
+    void onRequest(Passage<T> forwarded) {
         if (closed) {
-            shell.answer(passage.request(), Optional.empty());
+            shell.answer(forwarded.request(), Optional.empty());
             return;
         }
-        passages.add(passage);
-        advance(passage.begunMs());
-        if (passage.stage == Stage.QUEUED) { // not counted as held, because a connection's frames are already bounded
-            passage.waitsMs(passage.begunMs());
+        requests.add(forwarded);
+        advance(forwarded.begunMs());
+        if (forwarded.stage == Stage.QUEUED) { // not counted as held, because a connection's frames are already bounded
+            forwarded.waitsMs(forwarded.begunMs());
         }
     }
 
     /** Processes a broker's response to a part. {@code answer} is empty if the request has no response. */
-    void onAnswer(Passage<T> passage, ApiMessage part, Optional<ApiMessage> answer, long nowMs) {
+    void onAnswer(Passage<T> forwarded, ApiMessage part, Optional<ApiMessage> answer, long nowMs) {
         ClusterMap map = shell.map();
-        Sorted sorted = answer.map(given -> passage.routing().from(passage.brokerOf(part), given))
-                .map(given ->
-                        passage.routing().sort(map, passage.version(), part, given, () -> isEarly(map, passage, part)))
+        Sorted sorted = answer.map(given -> forwarded.routing().from(forwarded.brokerOf(part), given))
+                .map(given -> forwarded
+                        .routing()
+                        .sort(map, forwarded.version(), part, given, () -> isEarly(map, forwarded, part)))
                 .orElse(new Sorted(Optional.empty(), Optional.empty(), Optional.empty()));
-        take(map, passage, part, sorted, nowMs);
+        take(map, forwarded, part, sorted, nowMs);
     }
 
     /** Returns whether an earlier request with one of the part's ordering keys is unfinished. */
-    private boolean isEarly(ClusterMap map, Passage<T> passage, ApiMessage part) {
-        Set<Subject> subjects = passage.routing().changed(map, part);
-        return passages.subList(0, passages.indexOf(passage)).stream()
-                .anyMatch(earlier -> earlier.stage != Stage.DONE && earlier.concerns(map, subjects));
+    private boolean isEarly(ClusterMap map, Passage<T> forwarded, ApiMessage part) {
+        Set<Subject> keys = forwarded.routing().changed(map, part);
+        return requests.subList(0, requests.indexOf(forwarded)).stream()
+                .anyMatch(earlier -> earlier.stage != Stage.DONE && earlier.concerns(map, keys));
     }
 
     /** Processes a part that could not be sent or was rejected unprocessed. */
-    void onUnsent(Passage<T> passage, ApiMessage part, long nowMs) {
-        take(shell.map(), passage, part, passage.routing().unsent(passage.version(), part), nowMs);
+    void onUnsent(Passage<T> forwarded, ApiMessage part, long nowMs) {
+        take(shell.map(), forwarded, part, forwarded.routing().unsent(forwarded.version(), part), nowMs);
     }
 
     /** Processes a part that was sent but whose response was lost. */
-    void onLost(Passage<T> passage, ApiMessage part, long nowMs) {
+    void onLost(Passage<T> forwarded, ApiMessage part, long nowMs) {
         ClusterMap map = shell.map();
-        take(map, passage, part, passage.routing().lost(map, passage.version(), part), nowMs);
+        take(map, forwarded, part, forwarded.routing().lost(map, forwarded.version(), part), nowMs);
     }
 
     /** Retries held requests after the map has changed or a backoff has elapsed. */
     void onChange(long nowMs) {
-        passages.forEach(passage -> passage.news = true);
+        requests.forEach(forwarded -> forwarded.news = true);
         advance(nowMs);
     }
 
     /** Drops all queued and held requests because the client has disconnected. */
     void onClosed() {
         closed = true;
-        for (Passage<T> passage : List.copyOf(passages)) {
-            if (passage.stage == Stage.HELD) {
-                shell.release(passage.sizeBytes());
+        for (Passage<T> forwarded : List.copyOf(requests)) {
+            if (forwarded.stage == Stage.HELD) {
+                shell.release(forwarded.sizeBytes());
             }
-            if (passage.stage == Stage.HELD || passage.stage == Stage.QUEUED) {
-                passage.stage = Stage.DONE;
-                shell.answer(passage.request(), Optional.empty());
+            if (forwarded.stage == Stage.HELD || forwarded.stage == Stage.QUEUED) {
+                forwarded.stage = Stage.DONE;
+                shell.answer(forwarded.request(), Optional.empty());
             }
         }
     }
@@ -138,9 +139,9 @@ final class Lane<T> {
      * Returns whether a part that waited for a connection may still be sent: the client is connected, and no earlier
      * request needs a retry.
      */
-    boolean mayLeave(Passage<T> passage) {
-        for (Passage<T> earlier : passages) {
-            if (earlier == passage) {
+    boolean mayLeave(Passage<T> forwarded) {
+        for (Passage<T> earlier : requests) {
+            if (earlier == forwarded) {
                 break;
             }
             if (earlier.stage != Stage.DONE && (earlier.isOpen() || earlier.stage == Stage.REPEATED)) {
@@ -168,25 +169,25 @@ final class Lane<T> {
 
     /** Performs the next possible step, or returns false if there is none. */
     private boolean goOn(ClusterMap map, long nowMs) {
-        boolean astray = false;
-        for (int i = 0; i < passages.size(); i++) {
-            Passage<T> passage = passages.get(i);
-            switch (passage.stage) {
+        boolean misrouted = false;
+        for (int i = 0; i < requests.size(); i++) {
+            Passage<T> forwarded = requests.get(i);
+            switch (forwarded.stage) {
                 case QUEUED -> {
-                    if (astray || mustWait(map, passage)) {
+                    if (misrouted || mustWait(map, forwarded)) {
                         return false;
                     }
-                    send(map, passage, Stage.SENT, nowMs);
+                    send(map, forwarded, Stage.SENT, nowMs);
                     return true;
                 }
                 case SENT -> {
-                    if (passage.isOpen()) {
+                    if (forwarded.isOpen()) {
                         return false; // one part was rejected, and others are still in flight
                     }
-                    astray |= passage.isAstray(map);
+                    misrouted |= forwarded.isAstray(map);
                 }
                 case HELD -> {
-                    return repeat(map, i, astray, nowMs);
+                    return repeat(map, i, misrouted, nowMs);
                 }
                 case REPEATED -> {
                     return false;
@@ -206,15 +207,15 @@ final class Lane<T> {
         if (queued.routing().followsAtOnce()) {
             return false;
         }
-        Set<Subject> subjects = queued.toChange(map);
-        return passages.stream().anyMatch(other -> other.isChanging(map, subjects));
+        Set<Subject> keys = queued.toChange(map);
+        return requests.stream().anyMatch(other -> other.isChanging(map, keys));
     }
 
-    private boolean repeat(ClusterMap map, int index, boolean astray, long nowMs) {
-        Passage<T> held = passages.get(index);
-        Set<Subject> subjects = held.toChange(map);
+    private boolean repeat(ClusterMap map, int index, boolean misrouted, long nowMs) {
+        Passage<T> held = requests.get(index);
+        Set<Subject> keys = held.toChange(map);
         boolean contended =
-                astray || passages.stream().anyMatch(other -> other != held && other.isChanging(map, subjects));
+                misrouted || requests.stream().anyMatch(other -> other != held && other.isChanging(map, keys));
         if (contended && held.waitsMs(nowMs) >= holdMs) {
             shell.release(held.sizeBytes());
             finish(held);
@@ -225,8 +226,8 @@ final class Lane<T> {
             return false;
         }
         Set<Subject> overtaken = new HashSet<>();
-        passages.subList(index + 1, passages.size()).forEach(later -> overtaken.addAll(later.hasChanged(map)));
-        overtaken.retainAll(subjects);
+        requests.subList(index + 1, requests.size()).forEach(later -> overtaken.addAll(later.hasChanged(map)));
+        overtaken.retainAll(keys);
         if (!overtaken.isEmpty()) {
             held.giveUpWhatIsLate(map, overtaken);
         }
@@ -237,46 +238,46 @@ final class Lane<T> {
 
     // ---- one request
 
-    private void send(ClusterMap map, Passage<T> passage, Stage stage, long nowMs) {
-        passage.stage = stage;
-        List<Flight> flights = passage.depart(map);
+    private void send(ClusterMap map, Passage<T> forwarded, Stage stage, long nowMs) {
+        forwarded.stage = stage;
+        List<Flight> flights = forwarded.depart(map);
         for (Flight flight : flights) {
             if (flight.broker() == Routing.NOBODY) {
-                onUnsent(passage, flight.part(), nowMs);
+                onUnsent(forwarded, flight.part(), nowMs);
             } else {
-                shell.send(passage, flight.broker(), flight.part());
+                shell.send(forwarded, flight.broker(), flight.part());
             }
         }
         if (flights.isEmpty()) {
-            finish(passage); // all remaining parts were overtaken and given up
+            finish(forwarded); // all remaining parts were overtaken and given up
         }
     }
 
-    private void take(ClusterMap map, Passage<T> passage, ApiMessage part, Sorted answer, long nowMs) {
-        passage.take(map, part, answer);
-        if (!passage.isOnItsWay()) {
-            onAllAnswered(passage, nowMs);
+    private void take(ClusterMap map, Passage<T> forwarded, ApiMessage part, Sorted answer, long nowMs) {
+        forwarded.take(map, part, answer);
+        if (!forwarded.isOnItsWay()) {
+            onAllAnswered(forwarded, nowMs);
         }
         advance(nowMs);
     }
 
-    private void onAllAnswered(Passage<T> passage, long nowMs) {
-        if (passage.isOpen() && !closed && passage.waitsMs(nowMs) < holdMs && shell.hold(passage.sizeBytes())) {
-            passage.stage = Stage.HELD;
+    private void onAllAnswered(Passage<T> forwarded, long nowMs) {
+        if (forwarded.isOpen() && !closed && forwarded.waitsMs(nowMs) < holdMs && shell.hold(forwarded.sizeBytes())) {
+            forwarded.stage = Stage.HELD;
             shell.awaitChange();
         } else {
-            finish(passage);
+            finish(forwarded);
         }
     }
 
-    private void finish(Passage<T> passage) {
-        passage.stage = Stage.DONE;
-        if (passages.get(0) == passage) {
-            while (!passages.isEmpty() && passages.get(0).stage == Stage.DONE) {
-                passages.remove(0);
+    private void finish(Passage<T> forwarded) {
+        forwarded.stage = Stage.DONE;
+        if (requests.get(0) == forwarded) {
+            while (!requests.isEmpty() && requests.get(0).stage == Stage.DONE) {
+                requests.remove(0);
             }
-            passages.forEach(later -> later.news = true); // a request that was rejected as out of order may now succeed
+            requests.forEach(later -> later.news = true); // a request that was rejected as out of order may now succeed
         }
-        shell.answer(passage.request(), passage.answer());
+        shell.answer(forwarded.request(), forwarded.answer());
     }
 }

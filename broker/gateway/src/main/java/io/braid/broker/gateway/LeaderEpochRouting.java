@@ -37,8 +37,9 @@ final class LeaderEpochRouting
 
     @Override
     OffsetForLeaderEpochRequestData request(
-            ClusterMap map, OffsetForLeaderEpochRequestData whole, List<Row<OffsetForLeaderPartition>> rows) {
-        OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData().setReplicaId(whole.replicaId());
+            ClusterMap map, OffsetForLeaderEpochRequestData original, List<Row<OffsetForLeaderPartition>> rows) {
+        OffsetForLeaderEpochRequestData request =
+                new OffsetForLeaderEpochRequestData().setReplicaId(original.replicaId());
         for (Row<OffsetForLeaderPartition> row : rows) {
             OffsetForLeaderTopic topic = request.topics().find(row.name());
             if (topic == null) {
@@ -87,7 +88,7 @@ final class LeaderEpochRouting
     }
 
     @Override
-    EpochEndOffset failed(Row<OffsetForLeaderPartition> asked, Errors error) {
-        return new EpochEndOffset().setPartition(asked.partition()).setErrorCode(error.code());
+    EpochEndOffset failed(Row<OffsetForLeaderPartition> requested, Errors error) {
+        return new EpochEndOffset().setPartition(requested.partition()).setErrorCode(error.code());
     }
 }

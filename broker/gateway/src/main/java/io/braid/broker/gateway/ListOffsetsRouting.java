@@ -35,7 +35,8 @@ final class ListOffsetsRouting
     }
 
     @Override
-    ListOffsetsRequestData request(ClusterMap map, ListOffsetsRequestData whole, List<Row<ListOffsetsPartition>> rows) {
+    ListOffsetsRequestData request(
+            ClusterMap map, ListOffsetsRequestData original, List<Row<ListOffsetsPartition>> rows) {
         Map<String, ListOffsetsTopic> topics = new LinkedHashMap<>();
         for (Row<ListOffsetsPartition> row : rows) {
             int known = row.data().currentLeaderEpoch();
@@ -45,9 +46,9 @@ final class ListOffsetsRouting
                             .setCurrentLeaderEpoch(map.epoch(row.name(), row.topicId(), row.partition(), known)));
         }
         return new ListOffsetsRequestData()
-                .setReplicaId(whole.replicaId())
-                .setIsolationLevel(whole.isolationLevel())
-                .setTimeoutMs(whole.timeoutMs())
+                .setReplicaId(original.replicaId())
+                .setIsolationLevel(original.isolationLevel())
+                .setTimeoutMs(original.timeoutMs())
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
@@ -81,9 +82,9 @@ final class ListOffsetsRouting
     }
 
     @Override
-    ListOffsetsPartitionResponse failed(Row<ListOffsetsPartition> asked, Errors error) {
+    ListOffsetsPartitionResponse failed(Row<ListOffsetsPartition> requested, Errors error) {
         return new ListOffsetsPartitionResponse()
-                .setPartitionIndex(asked.partition())
+                .setPartitionIndex(requested.partition())
                 .setErrorCode(error.code())
                 .setOffset(-1)
                 .setTimestamp(-1);

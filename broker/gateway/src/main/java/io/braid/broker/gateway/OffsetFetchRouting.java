@@ -25,9 +25,9 @@ final class OffsetFetchRouting
 
     @Override
     OffsetFetchRequestData request(
-            ClusterMap map, OffsetFetchRequestData whole, List<Row<OffsetFetchRequestGroup>> rows) {
+            ClusterMap map, OffsetFetchRequestData original, List<Row<OffsetFetchRequestGroup>> rows) {
         return new OffsetFetchRequestData()
-                .setRequireStable(whole.requireStable())
+                .setRequireStable(original.requireStable())
                 .setGroups(rows.stream().map(Row::data).toList());
     }
 
@@ -56,7 +56,7 @@ final class OffsetFetchRouting
     }
 
     @Override
-    OffsetFetchResponseGroup failed(Row<OffsetFetchRequestGroup> asked, Errors error) {
-        return new OffsetFetchResponseGroup().setGroupId(asked.name()).setErrorCode(error.code());
+    OffsetFetchResponseGroup failed(Row<OffsetFetchRequestGroup> requested, Errors error) {
+        return new OffsetFetchResponseGroup().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

@@ -107,9 +107,9 @@ final class Passage<T> {
     void take(ClusterMap map, ApiMessage part, Sorted answer) {
         int broker = land(part);
         answer.settled().ifPresent(settled::add);
-        answer.again().ifPresent(again -> {
-            open.add(new Open(again, answer.refusal()));
-            news |= !routing.servedBy(broker, map, again);
+        answer.again().ifPresent(retry -> {
+            open.add(new Open(retry, answer.refusal()));
+            news |= !routing.servedBy(broker, map, retry);
         });
     }
 
@@ -156,27 +156,27 @@ final class Passage<T> {
 
     /** Returns the ordering keys of the unsent parts. */
     Set<Subject> toChange(ClusterMap map) {
-        Set<Subject> subjects = new HashSet<>();
-        open.forEach(one -> subjects.addAll(routing.changed(map, one.part())));
-        return subjects;
+        Set<Subject> keys = new HashSet<>();
+        open.forEach(one -> keys.addAll(routing.changed(map, one.part())));
+        return keys;
     }
 
     /** Returns whether an in-flight part has one of these keys. */
-    boolean isChanging(ClusterMap map, Set<Subject> subjects) {
-        return flights.stream().anyMatch(one -> !Collections.disjoint(routing.changed(map, one.part()), subjects));
+    boolean isChanging(ClusterMap map, Set<Subject> keys) {
+        return flights.stream().anyMatch(one -> !Collections.disjoint(routing.changed(map, one.part()), keys));
     }
 
     /** Returns whether an unsent or in-flight part has one of these keys. */
-    boolean concerns(ClusterMap map, Set<Subject> subjects) {
-        return isChanging(map, subjects) || !Collections.disjoint(toChange(map), subjects);
+    boolean concerns(ClusterMap map, Set<Subject> keys) {
+        return isChanging(map, keys) || !Collections.disjoint(toChange(map), keys);
     }
 
     /** Returns the ordering keys of the completed parts, whether or not they succeeded. */
     Set<Subject> hasChanged(ClusterMap map) {
-        Set<Subject> subjects = new HashSet<>(routing.changed(map, body));
-        subjects.removeAll(toChange(map));
-        flights.forEach(one -> subjects.removeAll(routing.changed(map, one.part())));
-        return subjects;
+        Set<Subject> keys = new HashSet<>(routing.changed(map, body));
+        keys.removeAll(toChange(map));
+        flights.forEach(one -> keys.removeAll(routing.changed(map, one.part())));
+        return keys;
     }
 
     /** Fails the parts that would undo later requests, which have changed the keys in {@code overtaken}. */
@@ -185,7 +185,7 @@ final class Passage<T> {
         for (Open one : open) {
             Sorted sorted = routing.late(map, version, one.part(), overtaken);
             sorted.settled().ifPresent(settled::add);
-            sorted.again().ifPresent(again -> left.add(new Open(again, one.refusal())));
+            sorted.again().ifPresent(retry -> left.add(new Open(retry, one.refusal())));
         }
         open = left;
     }

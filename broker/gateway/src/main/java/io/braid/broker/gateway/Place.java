@@ -17,9 +17,9 @@ enum Place {
 
         @Override
         boolean moved(ClusterMap map, Row<?> row, Errors error) {
-            boolean behind = error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.UNKNOWN_TOPIC_ID;
+            boolean lagging = error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.UNKNOWN_TOPIC_ID;
             return LEADER_MOVED.contains(error)
-                    || (behind && map.has(row.name(), row.topicId(), row.partition())); // the broker's metadata lags
+                    || (lagging && map.has(row.name(), row.topicId(), row.partition())); // the broker's metadata lags
         }
 
         @Override

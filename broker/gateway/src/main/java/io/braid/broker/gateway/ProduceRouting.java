@@ -42,8 +42,8 @@ final class ProduceRouting
     }
 
     @Override
-    boolean recognisedWhenLate(PartitionProduceData asked) {
-        return hasProducerId(asked);
+    boolean recognisedWhenLate(PartitionProduceData requested) {
+        return hasProducerId(requested);
     }
 
     @Override
@@ -59,11 +59,11 @@ final class ProduceRouting
     }
 
     @Override
-    ProduceRequestData request(ClusterMap map, ProduceRequestData whole, List<Row<PartitionProduceData>> rows) {
+    ProduceRequestData request(ClusterMap map, ProduceRequestData original, List<Row<PartitionProduceData>> rows) {
         ProduceRequestData request = new ProduceRequestData()
-                .setAcks(whole.acks())
-                .setTimeoutMs(whole.timeoutMs())
-                .setTransactionalId(whole.transactionalId());
+                .setAcks(original.acks())
+                .setTimeoutMs(original.timeoutMs())
+                .setTransactionalId(original.transactionalId());
         for (Row<PartitionProduceData> row : rows) {
             TopicProduceData topic = request.topicData().find(row.name(), row.topicId());
             if (topic == null) {
@@ -112,9 +112,9 @@ final class ProduceRouting
     }
 
     @Override
-    PartitionProduceResponse failed(Row<PartitionProduceData> asked, Errors error) {
+    PartitionProduceResponse failed(Row<PartitionProduceData> requested, Errors error) {
         return new PartitionProduceResponse()
-                .setIndex(asked.partition())
+                .setIndex(requested.partition())
                 .setErrorCode(error.code())
                 .setBaseOffset(-1)
                 .setLogAppendTimeMs(-1)
@@ -122,20 +122,20 @@ final class ProduceRouting
     }
 
     @Override
-    boolean repeatable(ProduceRequestData request, PartitionProduceData asked, Errors error) {
+    boolean repeatable(ProduceRequestData request, PartitionProduceData requested, Errors error) {
         boolean refused = error != Errors.NETWORK_EXCEPTION && error != Errors.NOT_LEADER_OR_FOLLOWER;
         return refused
                 || (error == Errors.NOT_LEADER_OR_FOLLOWER && request.acks() != ACKS_ALL)
-                || hasProducerId(asked);
+                || hasProducerId(requested);
     }
 
-    private static boolean hasProducerId(PartitionProduceData asked) {
-        return sequence(asked) >= 0;
+    private static boolean hasProducerId(PartitionProduceData requested) {
+        return sequence(requested) >= 0;
     }
 
     /** Returns the batch's first sequence, or a negative number if it has no producer id. */
-    static int sequence(PartitionProduceData asked) {
-        if (!(asked.records() instanceof MemoryRecords records) || records.sizeInBytes() < BatchHeader.SIZE) {
+    static int sequence(PartitionProduceData requested) {
+        if (!(requested.records() instanceof MemoryRecords records) || records.sizeInBytes() < BatchHeader.SIZE) {
             return -1;
         }
         ByteBuffer batch = records.buffer();

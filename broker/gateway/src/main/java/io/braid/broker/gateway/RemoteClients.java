@@ -37,14 +37,14 @@ public final class RemoteClients implements RequestHandler {
     private final int brokerId;
     private final MetadataSource metadata;
     private final Routes routes;
-    private final RequestHandler entrance;
+    private final RequestHandler localHandler;
     private final InFlightBytes inFlight;
     private final Consumer<ConnectionState> endFetchWait;
     private final Map<ClientLink.Origin, ClientsLink> newest = new ConcurrentHashMap<>();
 
     /**
      * @param handlers the handlers of client requests
-     * @param entrance receives the client requests
+     * @param localHandler receives the client requests
      * @param inFlight limits the client requests in flight
      * @param endFetchWait completes a client's waiting fetch with the available data; called on the event loop of
      *     its state
@@ -53,13 +53,13 @@ public final class RemoteClients implements RequestHandler {
             int brokerId,
             MetadataSource metadata,
             HandlerTable handlers,
-            RequestHandler entrance,
+            RequestHandler localHandler,
             InFlightBytes inFlight,
             Consumer<ConnectionState> endFetchWait) {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.routes = new Routes(handlers::failure);
-        this.entrance = entrance;
+        this.localHandler = localHandler;
         this.inFlight = inFlight;
         this.endFetchWait = endFetchWait;
     }
@@ -142,7 +142,7 @@ public final class RemoteClients implements RequestHandler {
             context.reply(ClientResponse.without(Outcome.BUSY, ""));
             return;
         }
-        entrance.handle(RequestContext.within(
+        localHandler.handle(RequestContext.within(
                 context,
                 link.state(request.client()),
                 request.key(),

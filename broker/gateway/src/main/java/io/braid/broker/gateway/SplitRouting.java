@@ -22,16 +22,16 @@ import org.apache.kafka.common.protocol.Errors;
  * @param <S> the type of a response item
  */
 abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> implements Routing {
-    private final Place place;
+    private final Place kind;
 
-    SplitRouting(Place place) {
-        this.place = place;
+    SplitRouting(Place kind) {
+        this.kind = kind;
     }
 
     abstract List<Row<P>> asked(Q request);
 
-    /** Builds a request for some items of {@code whole}. */
-    abstract Q request(ClusterMap map, Q whole, List<Row<P>> rows);
+    /** Builds a request for some items of {@code original}. */
+    abstract Q request(ClusterMap map, Q original, List<Row<P>> rows);
 
     abstract List<Row<S>> answered(R response);
 
@@ -46,13 +46,13 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
 
     abstract int throttleMs(R response);
 
-    abstract S failed(Row<P> asked, Errors error);
+    abstract S failed(Row<P> requested, Errors error);
 
     /**
      * Returns whether an item may be retried after {@code error}. {@link Errors#NETWORK_EXCEPTION} represents a lost
      * response.
      */
-    boolean repeatable(Q request, P asked, Errors error) {
+    boolean repeatable(Q request, P requested, Errors error) {
         return true;
     }
 
@@ -72,22 +72,22 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     }
 
     /** Returns whether a broker can detect that an item arrives after a later request of the client. */
-    boolean recognisedWhenLate(P asked) {
+    boolean recognisedWhenLate(P requested) {
         return false;
     }
 
     /** Returns the client's error if the response was lost and the request is not retried. */
     Errors lost() {
-        return place.lost();
+        return kind.lost();
     }
 
     @Override
     @SuppressWarnings("unchecked") // a routing receives only messages of its API
     public final Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
-        Q whole = (Q) request;
+        Q original = (Q) request;
         Map<Integer, List<Row<P>>> byBroker = new LinkedHashMap<>();
-        for (Row<P> row : asked(whole)) {
-            byBroker.computeIfAbsent(place.of(map, row), broker -> new ArrayList<>())
+        for (Row<P> row : asked(original)) {
+            byBroker.computeIfAbsent(kind.of(map, row), broker -> new ArrayList<>())
                     .add(row);
         }
         Map<Integer, ApiMessage> parts = new LinkedHashMap<>();
@@ -95,7 +95,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
             parts.put(map.self(), request);
         }
         byBroker.forEach((broker, rows) ->
-                parts.put(broker, byBroker.size() == 1 && !rewrites() ? request : request(map, whole, rows)));
+                parts.put(broker, byBroker.size() == 1 && !rewrites() ? request : request(map, original, rows)));
         return parts;
     }
 
@@ -107,14 +107,14 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     @Override
     @SuppressWarnings("unchecked")
     public final boolean servedBy(int broker, ClusterMap map, ApiMessage part) {
-        return asked((Q) part).stream().allMatch(row -> place.known(map, row) && place.of(map, row) == broker);
+        return asked((Q) part).stream().allMatch(row -> kind.known(map, row) && kind.of(map, row) == broker);
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public final Set<Subject> changed(ClusterMap map, ApiMessage part) {
         return writes()
-                ? asked((Q) part).stream().map(row -> place.subject(map, row)).collect(Collectors.toSet())
+                ? asked((Q) part).stream().map(row -> kind.subject(map, row)).collect(Collectors.toSet())
                 : Set.of();
     }
 
@@ -124,14 +124,14 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return divide(
                 map,
                 (Q) part,
-                row -> !overtaken.contains(place.subject(map, row)) || recognisedWhenLate(row.data()),
-                place.nobody(),
-                place.nobody());
+                row -> !overtaken.contains(kind.subject(map, row)) || recognisedWhenLate(row.data()),
+                kind.nobody(),
+                kind.nobody());
     }
 
     @Override
     public final ApiMessage unserved(short version, ApiMessage part) {
-        return allFailed(part, place.nobody());
+        return allFailed(part, kind.nobody());
     }
 
     /** Returns a response with the same error for every item. */
@@ -154,17 +154,17 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         }
         // The supplier scans the entire request, so it is called once rather than per item.
         boolean isEarly = rows.stream().anyMatch(row -> followsFromEarlier(error(row.data()))) && early.getAsBoolean();
-        Map<Row.Key, Row<P>> asked = null;
-        List<Row<P>> again = new ArrayList<>();
+        Map<Row.Key, Row<P>> requested = null;
+        List<Row<P>> retry = new ArrayList<>();
         List<Row<S>> refused = new ArrayList<>();
         List<Row<S>> settled = new ArrayList<>(rows.size());
         for (Row<S> row : rows) {
             Errors error = error(row.data());
-            if (place.moved(map, row, error) || (followsFromEarlier(error) && isEarly)) {
-                asked = asked == null ? byKey((Q) part) : asked;
-                Row<P> of = asked.get(row.key());
+            if (kind.moved(map, row, error) || (followsFromEarlier(error) && isEarly)) {
+                requested = requested == null ? byKey((Q) part) : requested;
+                Row<P> of = requested.get(row.key());
                 if (of != null && repeatable((Q) part, of.data(), error)) {
-                    again.add(of);
+                    retry.add(of);
                     refused.add(row);
                     continue;
                 }
@@ -174,10 +174,10 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         int throttleMs = throttleMs(response);
         Optional<ApiMessage> done =
                 settled.isEmpty() && !rows.isEmpty() ? Optional.empty() : Optional.of(response(throttleMs, settled));
-        return again.isEmpty()
+        return retry.isEmpty()
                 ? new Sorted(done, Optional.empty(), Optional.empty())
                 : new Sorted(
-                        done, Optional.of(request(map, (Q) part, again)), Optional.of(response(throttleMs, refused)));
+                        done, Optional.of(request(map, (Q) part, retry)), Optional.of(response(throttleMs, refused)));
     }
 
     private Map<Row.Key, Row<P>> byKey(Q request) {
@@ -191,22 +191,22 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     public final Sorted lost(ClusterMap map, short version, ApiMessage part) {
         Q request = (Q) part;
         return divide(
-                map, request, row -> repeatable(request, row.data(), Errors.NETWORK_EXCEPTION), place.lost(), lost());
+                map, request, row -> repeatable(request, row.data(), Errors.NETWORK_EXCEPTION), kind.lost(), lost());
     }
 
     /** Splits a part into the items to retry and the items to fail. */
     private Sorted divide(ClusterMap map, Q part, Predicate<Row<P>> repeated, Errors refusal, Errors end) {
-        List<Row<P>> again = new ArrayList<>();
+        List<Row<P>> retry = new ArrayList<>();
         List<Row<P>> given = new ArrayList<>();
         for (Row<P> row : asked(part)) {
-            (repeated.test(row) ? again : given).add(row);
+            (repeated.test(row) ? retry : given).add(row);
         }
         Optional<ApiMessage> done =
                 given.isEmpty() ? Optional.empty() : Optional.of(allFailed(request(map, part, given), end));
-        if (again.isEmpty()) {
+        if (retry.isEmpty()) {
             return new Sorted(done, Optional.empty(), Optional.empty());
         }
-        Q rest = request(map, part, again);
+        Q rest = request(map, part, retry);
         return new Sorted(done, Optional.of(rest), Optional.of(allFailed(rest, refusal)));
     }
 

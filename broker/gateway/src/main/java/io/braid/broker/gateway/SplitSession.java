@@ -159,10 +159,10 @@ final class SplitSession {
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
                 Key key = key(topic.topic(), topic.topicId(), partition);
-                Row gone = rows.remove(key);
-                if (gone != null) {
+                Row removed = rows.remove(key);
+                if (removed != null) {
                     heapBytes -= HeapMeter.sessionBytes(key.topic());
-                    leave(key, gone);
+                    leave(key, removed);
                 }
             }
         }
@@ -296,21 +296,22 @@ final class SplitSession {
     }
 
     private void take(ClusterMap map, Key key, PartitionData partition) {
-        Errors of = Errors.forCode(partition.errorCode());
-        boolean unknown = of == Errors.UNKNOWN_TOPIC_OR_PARTITION || of == Errors.UNKNOWN_TOPIC_ID;
-        boolean behind = unknown && map.has(key.topic(), key.topicId(), key.partition());
+        Errors partitionError = Errors.forCode(partition.errorCode());
+        boolean unknown =
+                partitionError == Errors.UNKNOWN_TOPIC_OR_PARTITION || partitionError == Errors.UNKNOWN_TOPIC_ID;
+        boolean lagging = unknown && map.has(key.topic(), key.topicId(), key.partition());
         Row row = rows.get(key);
         if (row == null) {
             release(partition);
-        } else if (behind || MOVED.contains(of)) {
+        } else if (lagging || MOVED.contains(partitionError)) {
             refused = true;
             ask(key, row);
         } else {
             partition.setPreferredReadReplica(-1).setCurrentLeader(new LeaderIdAndEpoch());
             // As on a leader, a partition that was unknown or denied from the start does not end the wait for the
             // others.
-            boolean rejected = (unknown && !row.exists) || of == Errors.TOPIC_AUTHORIZATION_FAILED;
-            news |= (of != Errors.NONE && !rejected)
+            boolean rejected = (unknown && !row.exists) || partitionError == Errors.TOPIC_AUTHORIZATION_FAILED;
+            news |= (partitionError != Errors.NONE && !rejected)
                     || partition.records().sizeInBytes() > 0
                     || partition.divergingEpoch().epoch() >= 0;
             PartitionData before = found.put(key, partition);

@@ -43,7 +43,7 @@ final class WriteTxnMarkersRouting
 
     @Override
     WriteTxnMarkersRequestData request(
-            ClusterMap map, WriteTxnMarkersRequestData whole, List<Row<WritableTxnMarker>> rows) {
+            ClusterMap map, WriteTxnMarkersRequestData original, List<Row<WritableTxnMarker>> rows) {
         Map<Long, WritableTxnMarker> markers = new LinkedHashMap<>();
         for (Row<WritableTxnMarker> row : rows) {
             List<WritableTxnMarkerTopic> topics = markers.computeIfAbsent(
@@ -95,15 +95,15 @@ final class WriteTxnMarkersRouting
     }
 
     @Override
-    WritableTxnMarkerPartitionResult failed(Row<WritableTxnMarker> asked, Errors error) {
+    WritableTxnMarkerPartitionResult failed(Row<WritableTxnMarker> requested, Errors error) {
         return new WritableTxnMarkerPartitionResult()
-                .setPartitionIndex(asked.partition())
+                .setPartitionIndex(requested.partition())
                 .setErrorCode(error.code());
     }
 
     /** A lost response is not retried; the operator must first check whether the transaction has ended. */
     @Override
-    boolean repeatable(WriteTxnMarkersRequestData request, WritableTxnMarker asked, Errors error) {
+    boolean repeatable(WriteTxnMarkersRequestData request, WritableTxnMarker requested, Errors error) {
         return error != Errors.NETWORK_EXCEPTION;
     }
 }

@@ -44,16 +44,16 @@ class JoinedPagesTest {
                 all.add(id);
                 brokers.get(random.nextInt(3)).add(id); // two brokers may report the same id
             }
-            List<String> told = new ArrayList<>();
+            List<String> targets = new ArrayList<>();
             String after = "";
             do {
                 String from = after;
                 GroupsPageResponse joined = JoinedPages.groups(
                         brokers.stream().map(ids -> page(ids, from)).toList());
-                joined.groups().forEach(group -> told.add(group.id()));
+                joined.groups().forEach(group -> targets.add(group.id()));
                 after = joined.next();
             } while (!after.isEmpty());
-            assertThat(told).as("seed " + seed).containsExactlyElementsOf(all);
+            assertThat(targets).as("seed " + seed).containsExactlyElementsOf(all);
         }
     }
 

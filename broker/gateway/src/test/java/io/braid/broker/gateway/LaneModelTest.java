@@ -96,7 +96,7 @@ class LaneModelTest {
     private static final class Run implements Lane.Shell<Integer> {
         private final Client client;
         private final String name;
-        private final boolean patient;
+        private final boolean neverTimesOut;
         private final Random random;
         private final ModelBrokers brokers;
         private final Lane<Integer> lane;
@@ -115,7 +115,7 @@ class LaneModelTest {
         Run(Client client, int seed, long holdMs) {
             this.client = client;
             this.name = client + " seed " + seed + " hold " + holdMs;
-            this.patient = holdMs > STEPS;
+            this.neverTimesOut = holdMs > STEPS;
             this.random = new Random(seed);
             this.brokers = new ModelBrokers(random);
             this.lane = new Lane<>(this, holdMs);
@@ -138,7 +138,7 @@ class LaneModelTest {
             assertThat(answers).as(name + ": answers").hasSize(sent);
             assertThat(held).as(name + ": bytes held").isZero();
             brokers.contents().forEach(this::checkOrder);
-            if (patient && client.idempotent) {
+            if (neverTimesOut && client.idempotent) {
                 answers.forEach((request, errors) -> assertThat(errors.values())
                         .as(name + ": response to " + request)
                         .containsOnly(Errors.NONE));
@@ -271,7 +271,7 @@ class LaneModelTest {
         }
 
         @Override
-        public void send(Passage<Integer> passage, int broker, ApiMessage part) {
+        public void send(Passage<Integer> forwarded, int broker, ApiMessage part) {
             List<Change> changes = new ArrayList<>();
             if (part instanceof ProduceRequestData produce) {
                 produce.topicData().forEach(topic -> topic.partitionData().forEach(p -> {
@@ -286,12 +286,12 @@ class LaneModelTest {
                 }));
             } else {
                 Subject subject =
-                        passage.routing().changed(map(), part).iterator().next();
+                        forwarded.routing().changed(map(), part).iterator().next();
                 int shard = Math.floorMod(subject.key().name().hashCode(), 3);
                 changes.add(new Change(subject, shard, stamps.get(part), -1, true));
             }
-            Integer before = lastBroker.put(passage.request(), broker);
-            if (planted && before != null && passage.stage == Passage.Stage.REPEATED) {
+            Integer before = lastBroker.put(forwarded.request(), broker);
+            if (planted && before != null && forwarded.stage == Passage.Stage.REPEATED) {
                 brokers.send(before, new Call(changes, 0, 0, refusal -> {}, () -> {}, errors -> {}));
             }
             brokers.send(
@@ -302,10 +302,10 @@ class LaneModelTest {
                             map().image().version(),
                             refusal -> {
                                 refusals.put(broker, refusal);
-                                lane.onUnsent(passage, part, nowMs);
+                                lane.onUnsent(forwarded, part, nowMs);
                             },
-                            () -> lane.onLost(passage, part, nowMs),
-                            errors -> lane.onAnswer(passage, part, Optional.of(answer(part, errors)), nowMs)));
+                            () -> lane.onLost(forwarded, part, nowMs),
+                            errors -> lane.onAnswer(forwarded, part, Optional.of(answer(part, errors)), nowMs)));
         }
 
         private static ApiMessage answer(ApiMessage part, List<Errors> errors) {

@@ -227,23 +227,23 @@ class LaneTest {
         "true, -1, INVALID_RECORD, false",
         "true, -1, OUT_OF_ORDER_SEQUENCE_NUMBER, false",
     })
-    void batchIsRetriedOnlyIfItCannotBeDuplicated(boolean idempotent, int acks, Errors error, boolean again) {
+    void batchIsRetriedOnlyIfItCannotBeDuplicated(boolean idempotent, int acks, Errors error, boolean retry) {
         produce("a", idempotent, acks, 1);
         answer(shell.take().get(0), error);
-        assertThat(shell.answers).hasSize(again ? 0 : 1);
+        assertThat(shell.answers).hasSize(retry ? 0 : 1);
         lane.onChange(nowMs);
-        assertThat(sent()).hasSize(again ? 1 : 0);
+        assertThat(sent()).hasSize(retry ? 1 : 0);
     }
 
     @ParameterizedTest
     @CsvSource({"true, true", "false, false"})
-    void onlyIdempotentBatchIsRetriedAfterLostResponse(boolean idempotent, boolean again) {
+    void onlyIdempotentBatchIsRetriedAfterLostResponse(boolean idempotent, boolean retry) {
         produce("a", idempotent, 1, 1);
         Sent sent = shell.take().get(0);
         lane.onLost(sent.passage(), sent.part(), nowMs);
         lane.onChange(nowMs);
-        assertThat(sent()).hasSize(again ? 1 : 0);
-        assertThat(shell.answers).isEqualTo(again ? Map.of() : Map.of("a", "{1=REQUEST_TIMED_OUT}"));
+        assertThat(sent()).hasSize(retry ? 1 : 0);
+        assertThat(shell.answers).isEqualTo(retry ? Map.of() : Map.of("a", "{1=REQUEST_TIMED_OUT}"));
     }
 
     @Test

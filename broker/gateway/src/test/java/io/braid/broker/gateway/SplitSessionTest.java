@@ -43,9 +43,9 @@ class SplitSessionTest {
         session.parts(cluster.map(), request, 100).forEach((broker, part) -> {
             List<Integer> named = new ArrayList<>();
             part.topics().forEach(t -> t.partitions().forEach(p -> named.add(p.partition())));
-            List<Integer> gone = new ArrayList<>();
-            part.forgottenTopicsData().forEach(t -> gone.addAll(t.partitions()));
-            shown.put(broker, part.sessionId() + "/" + part.sessionEpoch() + " " + named + "-" + gone);
+            List<Integer> removed = new ArrayList<>();
+            part.forgottenTopicsData().forEach(t -> removed.addAll(t.partitions()));
+            shown.put(broker, part.sessionId() + "/" + part.sessionEpoch() + " " + named + "-" + removed);
         });
         return shown;
     }

@@ -69,7 +69,7 @@ public record GatewayView(int brokerId, Set<String> listeners) {
         if (!listeners.contains(listener)) {
             return Optional.empty();
         }
-        Optional<Endpoint> told = image.broker(brokerId).flatMap(broker -> broker.endpoint(listener));
-        return told.map(at -> new Node(nodeId(image), at.host(), at.port()));
+        Optional<Endpoint> advertised = image.broker(brokerId).flatMap(broker -> broker.endpoint(listener));
+        return advertised.map(at -> new Node(nodeId(image), at.host(), at.port()));
     }
 }

@@ -43,11 +43,11 @@ public final class NextEntries<T> {
     }
 
     /** Returns whether keys with this prefix may be on the page. If not, they need not be offered. */
-    public boolean reaches(String begin) {
-        if (begin.compareTo(after) < 0 && !after.startsWith(begin)) {
+    public boolean reaches(String prefix) {
+        if (prefix.compareTo(after) < 0 && !after.startsWith(prefix)) {
             return false;
         }
-        if (kept.size() == size && begin.compareTo(kept.element().key()) > 0) {
+        if (kept.size() == size && prefix.compareTo(kept.element().key()) > 0) {
             more = true;
             return false;
         }

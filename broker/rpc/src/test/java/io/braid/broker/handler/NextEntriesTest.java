@@ -27,19 +27,20 @@ class NextEntriesTest {
         for (int round = 0; round < 300; round++) {
             int count = random.nextInt(40);
             int size = 1 + random.nextInt(12);
-            List<List<String>> places = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            List<List<String>> positions = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
             List<String> all = new ArrayList<>(IntStream.range(0, count)
                     .mapToObj(i -> (char) ('a' + i % 5) + Integer.toString(i))
                     .toList());
             Collections.shuffle(all, random);
-            all.forEach(key -> places.get(random.nextInt(3)).add(key));
+            all.forEach(key -> positions.get(random.nextInt(3)).add(key));
 
             List<String> read = new ArrayList<>();
             String after = "";
             do {
                 String from = after;
-                NextEntries.Page<String> page = NextEntries.join(
-                        places.stream().map(keys -> offered(keys, from, size)).toList());
+                NextEntries.Page<String> page = NextEntries.join(positions.stream()
+                        .map(keys -> offered(keys, from, size))
+                        .toList());
                 read.addAll(page.entries());
                 after = page.next();
             } while (!after.isEmpty());

@@ -22,10 +22,10 @@ final class EachGroup {
      * @param failed builds the response for an item whose entire request failed
      */
     static <Q, R> CompletableFuture<List<R>> ask(
-            Collection<Q> items, Function<Q, CompletableFuture<R>> ask, BiFunction<Q, Errors, R> failed) {
+            Collection<Q> items, Function<Q, CompletableFuture<R>> submit, BiFunction<Q, Errors, R> failed) {
         List<CompletableFuture<R>> answers = new ArrayList<>(items.size());
         for (Q item : items) {
-            answers.add(ask.apply(item).exceptionally(thrown -> failed.apply(item, Errors.forException(thrown))));
+            answers.add(submit.apply(item).exceptionally(thrown -> failed.apply(item, Errors.forException(thrown))));
         }
         return Futures.all(answers);
     }
@@ -34,14 +34,14 @@ final class EachGroup {
     static <Q, R extends Message> CompletableFuture<List<R>> describe(
             Collection<Q> items,
             Function<Q, String> groupId,
-            Function<Q, CompletableFuture<R>> ask,
+            Function<Q, CompletableFuture<R>> submit,
             BiFunction<Q, Errors, R> failed,
             ResponseMemory memory,
             short version) {
         return ChargedRows.collect(
                 items,
                 groupId,
-                item -> ask.apply(item).exceptionally(thrown -> failed.apply(item, Errors.forException(thrown))),
+                item -> submit.apply(item).exceptionally(thrown -> failed.apply(item, Errors.forException(thrown))),
                 memory,
                 version);
     }

@@ -67,12 +67,12 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
         Predicate<String> visible = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
         return groups.stretch(request.group(), request.from(), max, visible)
                 .thenComposeAsync(
-                        stretch -> {
+                        page -> {
                             ClusterImage image = metadata.image();
-                            GroupWindow window = GroupWindow.of(stretch, request.from(), max, image, visible);
+                            GroupWindow window = GroupWindow.of(page, request.from(), max, image, visible);
                             return ends(window.rows(), image)
                                     .thenApplyAsync(
-                                            ends -> response(request.sumsOnly(), stretch, window, ends), background);
+                                            ends -> response(request.sumsOnly(), page, window, ends), background);
                         },
                         background);
     }
@@ -95,16 +95,16 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
         PartitionEnd[] ends = new PartitionEnd[rows.size()];
         Arrays.fill(ends, PartitionEnd.UNKNOWN);
         List<CompletableFuture<Void>> answers = new ArrayList<>();
-        byLeader.forEach((leader, asked) -> answers.add(leaders.ask(
+        byLeader.forEach((leader, requested) -> answers.add(leaders.ask(
                         leader,
-                        asked.stream()
+                        requested.stream()
                                 .map(rows::get)
                                 .map(row -> HighWatermarksRequest.Partition.forLag(
                                         row.topic(), row.partition(), row.committed()))
                                 .toList())
                 .handle((found, failure) -> {
-                    for (int i = 0; failure == null && i < asked.size(); i++) {
-                        ends[asked.get(i)] = found.get(i);
+                    for (int i = 0; failure == null && i < requested.size(); i++) {
+                        ends[requested.get(i)] = found.get(i);
                     }
                     return null;
                 })));
@@ -113,7 +113,7 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
     }
 
     private static GroupPartitionsResponse response(
-            boolean sumsOnly, GroupStretch stretch, GroupWindow window, PartitionEnd[] ends) {
+            boolean sumsOnly, GroupStretch page, GroupWindow window, PartitionEnd[] ends) {
         List<Topic> topics = new ArrayList<>();
         List<GroupMember> members = new ArrayList<>();
         Map<Integer, Integer> indexes = new HashMap<>();
@@ -125,7 +125,7 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
             int member = row.member() == NONE || sumsOnly
                     ? NONE
                     : indexes.computeIfAbsent(row.member(), of -> {
-                        members.add(stretch.holdings().get(of).member());
+                        members.add(page.holdings().get(of).member());
                         return members.size() - 1;
                     });
             Partition partition = new Partition(

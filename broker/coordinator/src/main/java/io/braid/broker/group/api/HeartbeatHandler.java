@@ -34,7 +34,7 @@ public final class HeartbeatHandler implements AnsweringHandler<HeartbeatRequest
      */
     @Override
     public HeartbeatResponseData failure(short version, HeartbeatRequestData request, Errors error) {
-        Errors said = error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : error;
-        return new HeartbeatResponseData().setErrorCode(said.code());
+        Errors reported = error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : error;
+        return new HeartbeatResponseData().setErrorCode(reported.code());
     }
 }

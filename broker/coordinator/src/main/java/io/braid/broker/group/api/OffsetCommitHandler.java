@@ -36,10 +36,10 @@ public final class OffsetCommitHandler implements AnsweringHandler<OffsetCommitR
     @Override
     public OffsetCommitResponseData failure(short version, OffsetCommitRequestData request, Errors error) {
         OffsetCommitResponseData answer = new OffsetCommitResponseData();
-        for (OffsetCommitRequestTopic asked : request.topics()) {
+        for (OffsetCommitRequestTopic requested : request.topics()) {
             OffsetCommitResponseTopic topic =
-                    new OffsetCommitResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
-            asked.partitions().forEach(partition -> topic.partitions()
+                    new OffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
+            requested.partitions().forEach(partition -> topic.partitions()
                     .add(new OffsetCommitResponsePartition()
                             .setPartitionIndex(partition.partitionIndex())
                             .setErrorCode(error.code())));

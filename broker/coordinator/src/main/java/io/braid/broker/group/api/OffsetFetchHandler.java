@@ -114,9 +114,9 @@ public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequ
 
     private static List<OffsetFetchResponseTopic> allFailed(OffsetFetchRequestData request, short error) {
         List<OffsetFetchResponseTopic> topics = new ArrayList<>();
-        for (OffsetFetchRequestTopic asked : request.topics()) {
-            OffsetFetchResponseTopic row = new OffsetFetchResponseTopic().setName(asked.name());
-            for (int partition : asked.partitionIndexes()) {
+        for (OffsetFetchRequestTopic requested : request.topics()) {
+            OffsetFetchResponseTopic row = new OffsetFetchResponseTopic().setName(requested.name());
+            for (int partition : requested.partitionIndexes()) {
                 row.partitions()
                         .add(new OffsetFetchResponsePartition()
                                 .setPartitionIndex(partition)

@@ -53,10 +53,10 @@ public final class TxnOffsetCommitHandler
         boolean crashes = error == Errors.COORDINATOR_LOAD_IN_PROGRESS && version < KNOWS_LOADING;
         short code = (crashes ? Errors.COORDINATOR_NOT_AVAILABLE : error).code();
         TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
-        for (TxnOffsetCommitRequestTopic asked : request.topics()) {
+        for (TxnOffsetCommitRequestTopic requested : request.topics()) {
             TxnOffsetCommitResponseTopic topic =
-                    new TxnOffsetCommitResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
-            asked.partitions().forEach(partition -> topic.partitions()
+                    new TxnOffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
+            requested.partitions().forEach(partition -> topic.partitions()
                     .add(new TxnOffsetCommitResponsePartition()
                             .setPartitionIndex(partition.partitionIndex())
                             .setErrorCode(code)));

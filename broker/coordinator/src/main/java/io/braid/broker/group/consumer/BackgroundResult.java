@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 record BackgroundResult(String groupId, ServerAssignedGroup group, Consumer<GroupTurn> action) implements GroupRequest {
     @Override
     @SuppressWarnings("ReferenceEquality")
-    public void decide(Turn turn) {
-        if (turn.group(groupId).orElse(null) == group) {
-            action.accept(new GroupTurn(group, turn));
+    public void decide(Turn context) {
+        if (context.group(groupId).orElse(null) == group) {
+            action.accept(new GroupTurn(group, context));
         }
     }
 }

@@ -51,30 +51,30 @@ final class ClassicConversion {
     }
 
     /** Upgrades a classic group to a consumer group. {@link #whyNotUpgraded} must have returned "". */
-    static void upgrade(Turn turn, ClassicGroup classic) {
+    static void upgrade(Turn context, ClassicGroup classic) {
         String groupId = classic.groupId();
         int epoch = Math.max(ServerAssignedGroup.FIRST_EPOCH, classic.generation());
         PartitionSet given = PartitionSet.EMPTY;
         for (ClassicMember old : classic.members()) {
-            given = given.plus(ClassicBytes.assignment(old.assignment(), turn.image()));
+            given = given.plus(ClassicBytes.assignment(old.assignment(), context.image()));
         }
         List<Member> members = new ArrayList<>();
         PartitionSet taken = PartitionSet.EMPTY;
         for (ClassicMember old : classic.members()) {
-            Member member = member(turn, classic, old, epoch, given, taken);
+            Member member = member(context, classic, old, epoch, given, taken);
             taken = taken.plus(member.assigned()).plus(member.pendingRevocation());
             members.add(member);
         }
-        classic.convertTo(turn);
-        turn.write(new EpochChanged(groupId, epoch, 0, turn.nowMs()));
+        classic.convertTo(context);
+        context.write(new EpochChanged(groupId, epoch, 0, context.nowMs()));
         for (Member member : members) {
-            turn.write(new Subscribed(groupId, member.memberId(), member.subscription()));
-            turn.write(Reconciled.of(groupId, member));
-            turn.write(new Targeted(groupId, member.memberId(), member.assigned()));
+            context.write(new Subscribed(groupId, member.memberId(), member.subscription()));
+            context.write(Reconciled.of(groupId, member));
+            context.write(new Targeted(groupId, member.memberId(), member.assigned()));
         }
-        turn.write(new TargetsComplete(groupId, epoch));
-        ServerAssignedGroup group = (ServerAssignedGroup) turn.group(groupId).orElseThrow();
-        group.onLoaded(turn.nowMs());
+        context.write(new TargetsComplete(groupId, epoch));
+        ServerAssignedGroup group = (ServerAssignedGroup) context.group(groupId).orElseThrow();
+        group.onLoaded(context.nowMs());
     }
 
     /**
@@ -83,30 +83,30 @@ final class ClassicConversion {
      * assignor assigned a partition twice, the first member keeps it.
      */
     private static Member member(
-            Turn turn, ClassicGroup classic, ClassicMember old, int epoch, PartitionSet given, PartitionSet taken) {
-        ClassicBytes.Subscription stated =
-                ClassicBytes.subscription(stated(classic, old), turn.image()).orElseThrow();
+            Turn context, ClassicGroup classic, ClassicMember old, int epoch, PartitionSet given, PartitionSet taken) {
+        ClassicBytes.Subscription decoded =
+                ClassicBytes.subscription(stated(classic, old), context.image()).orElseThrow();
         PartitionSet assigned =
-                ClassicBytes.assignment(old.assignment(), turn.image()).minus(taken);
-        PartitionSet losing = stated.owned().minus(given).minus(taken);
-        MemberSubscription said = new MemberSubscription(
+                ClassicBytes.assignment(old.assignment(), context.image()).minus(taken);
+        PartitionSet losing = decoded.owned().minus(given).minus(taken);
+        MemberSubscription subscription = new MemberSubscription(
                 old.instanceId(),
-                stated.rackId(),
+                decoded.rackId(),
                 old.clientId(),
                 old.clientHost(),
                 old.rebalanceTimeoutMs(),
-                stated.topics(),
+                decoded.topics(),
                 "",
                 "",
                 Optional.of(new Classic(old.sessionTimeoutMs(), first(old.protocols(), classic.protocol()))));
         MemberState state = losing.isEmpty() ? MemberState.STABLE : MemberState.UNREVOKED_PARTITIONS;
-        return new Member(old.memberId(), said, epoch, epoch, state, assigned, losing);
+        return new Member(old.memberId(), subscription, epoch, epoch, state, assigned, losing);
     }
 
     /** Downgrades a consumer group that has only classic members to a classic group. */
-    static void downgrade(GroupTurn on) {
-        ServerAssignedGroup group = on.group();
-        Turn turn = on.turn();
+    static void downgrade(GroupTurn updater) {
+        ServerAssignedGroup group = updater.group();
+        Turn context = updater.turn();
         List<Member> members = List.copyOf(group.members());
         String protocol = sharedProtocol(members);
         int known = members.stream().mapToInt(Member::epoch).max().orElseThrow();
@@ -127,16 +127,16 @@ final class ClassicConversion {
                     s.rebalanceTimeoutMs(),
                     s.classic().orElseThrow().sessionTimeoutMs(),
                     metadata,
-                    ClassicBytes.assignment(member.assigned(), metadata, turn.image())));
+                    ClassicBytes.assignment(member.assigned(), metadata, context.image())));
         }
         String leader = members.get(0).memberId();
-        group.remove(turn);
+        group.remove(context);
         // The next heartbeat makes every member rejoin: members at the highest epoch see the rebalance, the others a
         // stale generation.
-        turn.write(
-                new ClassicGroupChanged(group.groupId(), generation, CONSUMER, protocol, leader, turn.nowMs(), rows));
-        if (turn.group(group.groupId()).orElseThrow() instanceof ClassicGroup classic) {
-            classic.rebalance(turn);
+        context.write(new ClassicGroupChanged(
+                group.groupId(), generation, CONSUMER, protocol, leader, context.nowMs(), rows));
+        if (context.group(group.groupId()).orElseThrow() instanceof ClassicGroup classic) {
+            classic.rebalance(context);
         }
     }
 

@@ -42,18 +42,18 @@ final class ClassicMembers {
     /**
      * Ignores subscribed topics that the member may not describe, because the assignment would reveal their partitions.
      */
-    static JoinGroupResponseData join(GroupTurn on, JoinGroupRequestData request, RequestInfo from) {
-        ServerAssignedGroup group = on.group();
+    static JoinGroupResponseData join(GroupTurn updater, JoinGroupRequestData request, RequestInfo from) {
+        ServerAssignedGroup group = updater.group();
         List<Protocol> protocols = new ArrayList<>();
         request.protocols().forEach(p -> protocols.add(new Protocol(p.name(), p.metadata())));
         String instanceId = Objects.requireNonNullElse(request.groupInstanceId(), "");
         Member present = instanceId.isEmpty() ? group.member(request.memberId()) : group.memberOfInstance(instanceId);
-        Optional<ClassicBytes.Subscription> stated = protocols.isEmpty()
+        Optional<ClassicBytes.Subscription> decoded = protocols.isEmpty()
                 ? Optional.empty()
                 : ClassicBytes.subscription(
-                        protocols.get(0).metadata(), on.turn().image());
+                        protocols.get(0).metadata(), updater.turn().image());
         if (!request.protocolType().equals(CONSUMER)
-                || stated.isEmpty()
+                || decoded.isEmpty()
                 || !shareProtocol(group, request.memberId(), protocols)) {
             return ClassicAnswers.joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
         }
@@ -71,34 +71,37 @@ final class ClassicMembers {
         }
         String memberId = request.memberId();
         if (memberId.isEmpty()) {
-            memberId = on.turn().newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
+            memberId = updater.turn().newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
             if (instanceId.isEmpty() && from.version() >= MEMBER_ID_FIRST) {
                 return ClassicAnswers.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
             }
         }
-        MemberSubscription said = new MemberSubscription(
+        MemberSubscription subscription = new MemberSubscription(
                 instanceId,
-                stated.get().rackId(),
+                decoded.get().rackId(),
                 from.clientId(),
                 from.clientHost(),
                 request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs(),
-                stated.get().topics().stream().filter(from.topics().describes()).toList(),
+                decoded.get().topics().stream()
+                        .filter(from.topics().describes())
+                        .toList(),
                 "",
                 "",
                 Optional.of(new Classic(request.sessionTimeoutMs(), protocols)));
-        if (!on.admits(present, memberId, said, from.user())) {
+        if (!updater.admits(present, memberId, subscription, from.user())) {
             return ClassicAnswers.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
         }
         if (present != null && request.memberId().isEmpty()) {
-            present = replace(on, present, memberId);
+            present = replace(updater, present, memberId);
         }
         if (isLastConsumer(group, present)) {
-            on.write(new Subscribed(group.groupId(), memberId, said));
-            ClassicConversion.downgrade(on);
+            updater.write(new Subscribed(group.groupId(), memberId, subscription));
+            ClassicConversion.downgrade(updater);
             return ClassicAnswers.joinFailed(
                     request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
         }
-        Member now = update(on, present, memberId, said, stated.get().owned());
+        Member now =
+                update(updater, present, memberId, subscription, decoded.get().owned());
         return new JoinGroupResponseData()
                 .setMemberId(memberId)
                 .setGenerationId(now.epoch())
@@ -108,36 +111,36 @@ final class ClassicMembers {
     }
 
     private static Member update(
-            GroupTurn on, Member present, String memberId, MemberSubscription said, PartitionSet owned) {
-        ServerAssignedGroup group = on.group();
-        boolean otherTopics = present == null || !said.sameTopics(present.subscription());
+            GroupTurn updater, Member present, String memberId, MemberSubscription subscription, PartitionSet owned) {
+        ServerAssignedGroup group = updater.group();
+        boolean otherTopics = present == null || !subscription.sameTopics(present.subscription());
         String assignor = group.assignor();
-        if (present == null || !said.equals(present.subscription())) {
-            on.write(new Subscribed(group.groupId(), memberId, said));
+        if (present == null || !subscription.equals(present.subscription())) {
+            updater.write(new Subscribed(group.groupId(), memberId, subscription));
         }
-        on.forgetUnusedRegexes();
+        updater.forgetUnusedRegexes();
         int epoch = group.epoch();
-        on.refresh();
+        updater.refresh();
         if ((otherTopics || !assignor.equals(group.assignor())) && epoch == group.epoch()) {
-            on.bumpEpoch();
+            updater.bumpEpoch();
         }
-        on.assign();
-        Member now = on.reconcile(group.member(memberId), owned, otherTopics);
-        long nowMs = on.turn().nowMs();
+        updater.assign();
+        Member now = updater.reconcile(group.member(memberId), owned, otherTopics);
+        long nowMs = updater.turn().nowMs();
         heard(group, now, nowMs);
         group.clocks().endRebalance(memberId); // the join timeout ends and the sync timeout starts
-        group.clocks().startRebalance(memberId, nowMs + said.rebalanceTimeoutMs());
+        group.clocks().startRebalance(memberId, nowMs + subscription.rebalanceTimeoutMs());
         return now;
     }
 
     /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment. */
-    private static Member replace(GroupTurn on, Member before, String memberId) {
-        ServerAssignedGroup group = on.group();
+    private static Member replace(GroupTurn updater, Member before, String memberId) {
+        ServerAssignedGroup group = updater.group();
         PartitionSet target = group.target(before.memberId());
-        on.forget(before);
-        on.write(new Subscribed(group.groupId(), memberId, before.subscription()));
-        on.write(new Targeted(group.groupId(), memberId, target));
-        on.write(new Reconciled(
+        updater.forget(before);
+        updater.write(new Subscribed(group.groupId(), memberId, before.subscription()));
+        updater.write(new Targeted(group.groupId(), memberId, target));
+        updater.write(new Reconciled(
                 group.groupId(), memberId, 0, 0, MemberState.STABLE, before.assigned(), PartitionSet.EMPTY));
         return group.member(memberId);
     }
@@ -166,8 +169,8 @@ final class ClassicMembers {
 
     // ---- sync
 
-    static SyncGroupResponseData sync(GroupTurn on, SyncGroupRequestData request) {
-        ServerAssignedGroup group = on.group();
+    static SyncGroupResponseData sync(GroupTurn updater, SyncGroupRequestData request) {
+        ServerAssignedGroup group = updater.group();
         Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
         if (error == Errors.NONE && differs(request.protocolType(), CONSUMER)) {
             error = Errors.INCONSISTENT_GROUP_PROTOCOL;
@@ -185,10 +188,10 @@ final class ClassicMembers {
         if (differs(request.protocolName(), protocol.name())) {
             return new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
         }
-        heard(group, member, on.turn().nowMs());
+        heard(group, member, updater.turn().nowMs());
         if (member.state() == MemberState.UNREVOKED_PARTITIONS) {
             // The member receives the partitions that it may keep, revokes the rest, and rejoins unprompted.
-            restart(on, member);
+            restart(updater, member);
         } else {
             group.clocks().endRebalance(member.memberId());
         }
@@ -196,28 +199,28 @@ final class ClassicMembers {
                 .setProtocolType(CONSUMER)
                 .setProtocolName(protocol.name())
                 .setAssignment(ClassicBytes.assignment(
-                        member.assigned(), protocol.metadata(), on.turn().image()));
+                        member.assigned(), protocol.metadata(), updater.turn().image()));
     }
 
-    private static boolean differs(String said, String known) {
-        return said != null && !said.equals(known);
+    private static boolean differs(String subscription, String known) {
+        return subscription != null && !subscription.equals(known);
     }
 
     // ---- heartbeat and leave
 
-    static HeartbeatResponseData heartbeat(GroupTurn on, HeartbeatRequestData request) {
-        ServerAssignedGroup group = on.group();
+    static HeartbeatResponseData heartbeat(GroupTurn updater, HeartbeatRequestData request) {
+        ServerAssignedGroup group = updater.group();
         Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
         if (error == Errors.NONE) {
-            on.refresh();
-            on.assign();
+            updater.refresh();
+            updater.assign();
             Member member = group.member(request.memberId());
-            heard(group, member, on.turn().nowMs());
+            heard(group, member, updater.turn().nowMs());
             if (hasToJoin(group, member)) {
                 group.clocks()
                         .startRebalance(
                                 member.memberId(),
-                                on.turn().nowMs() + member.subscription().rebalanceTimeoutMs());
+                                updater.turn().nowMs() + member.subscription().rebalanceTimeoutMs());
                 error = Errors.REBALANCE_IN_PROGRESS;
             }
         }
@@ -233,8 +236,8 @@ final class ClassicMembers {
                         .isEmpty();
     }
 
-    static Errors leave(GroupTurn on, MemberIdentity identity) {
-        ServerAssignedGroup group = on.group();
+    static Errors leave(GroupTurn updater, MemberIdentity identity) {
+        ServerAssignedGroup group = updater.group();
         String instanceId = Objects.requireNonNullElse(identity.groupInstanceId(), "");
         Member member = instanceId.isEmpty() ? group.member(identity.memberId()) : group.memberOfInstance(instanceId);
         if (member == null) {
@@ -244,7 +247,7 @@ final class ClassicMembers {
         if (!byInstanceAlone && !member.memberId().equals(identity.memberId())) {
             return Errors.FENCED_INSTANCE_ID;
         }
-        on.remove(List.of(member));
+        updater.remove(List.of(member));
         return Errors.NONE;
     }
 
@@ -266,13 +269,13 @@ final class ClassicMembers {
         group.clocks().heard(member.memberId(), nowMs + classic(member).sessionTimeoutMs());
     }
 
-    private static void restart(GroupTurn on, Member member) {
-        on.group().clocks().endRebalance(member.memberId());
-        on.group()
+    private static void restart(GroupTurn updater, Member member) {
+        updater.group().clocks().endRebalance(member.memberId());
+        updater.group()
                 .clocks()
                 .startRebalance(
                         member.memberId(),
-                        on.turn().nowMs() + member.subscription().rebalanceTimeoutMs());
+                        updater.turn().nowMs() + member.subscription().rebalanceTimeoutMs());
     }
 
     private static Classic classic(Member member) {

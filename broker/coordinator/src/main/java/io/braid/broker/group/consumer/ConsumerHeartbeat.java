@@ -28,16 +28,16 @@ final class ConsumerHeartbeat {
     /** The heartbeat interval of a member that waits for other members or for the assignor. */
     private static final int WAITING_INTERVAL_MS = 500;
 
-    private final GroupTurn on;
+    private final GroupTurn updater;
     private final ServerAssignedGroup group;
     private final ConsumerGroupHeartbeatRequestData request;
     private final RequestInfo from;
     private final String memberId;
 
     private ConsumerHeartbeat(
-            GroupTurn on, ConsumerGroupHeartbeatRequestData request, RequestInfo from, String memberId) {
-        this.on = on;
-        this.group = on.group();
+            GroupTurn updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from, String memberId) {
+        this.updater = updater;
+        this.group = updater.group();
         this.request = request;
         this.from = from;
         this.memberId = memberId;
@@ -45,9 +45,10 @@ final class ConsumerHeartbeat {
 
     /** Processes a request that passed {@link HeartbeatCheck}. */
     static ConsumerGroupHeartbeatResponseData decide(
-            GroupTurn on, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
-        String memberId = request.memberId().isEmpty() ? on.turn().newUuid().toString() : request.memberId();
-        ConsumerHeartbeat heartbeat = new ConsumerHeartbeat(on, request, from, memberId);
+            GroupTurn updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
+        String memberId =
+                request.memberId().isEmpty() ? updater.turn().newUuid().toString() : request.memberId();
+        ConsumerHeartbeat heartbeat = new ConsumerHeartbeat(updater, request, from, memberId);
         if (request.memberEpoch() < 0) {
             return heartbeat.leave();
         }
@@ -75,14 +76,14 @@ final class ConsumerHeartbeat {
     private ConsumerGroupHeartbeatResponseData join() {
         String instanceId = request.instanceId() == null ? "" : request.instanceId();
         Member present = group.member(memberId);
-        Member away = instanceId.isEmpty() ? null : group.memberOfInstance(instanceId);
-        if (away != null && !away.memberId().equals(memberId)) {
-            if (away.epoch() != Member.LEFT_TO_RETURN && !away.isClassic()) {
+        Member staticMember = instanceId.isEmpty() ? null : group.memberOfInstance(instanceId);
+        if (staticMember != null && !staticMember.memberId().equals(memberId)) {
+            if (staticMember.epoch() != Member.LEFT_TO_RETURN && !staticMember.isClassic()) {
                 return refusal(
                         Errors.UNRELEASED_INSTANCE_ID,
                         "Static member " + memberId + " with instance id " + instanceId
                                 + " cannot join the group because the instance id is owned by member "
-                                + away.memberId() + ".");
+                                + staticMember.memberId() + ".");
             }
         } else if (present == null && group.memberCount() >= group.config().maxSize()) {
             return refusal(
@@ -91,17 +92,17 @@ final class ConsumerHeartbeat {
                             + group.config().maxSize() + " members.");
         }
         PartitionSet owned = PartitionSet.EMPTY;
-        MemberSubscription said = merge(request, from, MemberSubscription.NONE);
-        if (!on.admits(away != null ? away : present, memberId, said, from.user())) {
+        MemberSubscription updated = merge(request, from, MemberSubscription.NONE);
+        if (!updater.admits(staticMember != null ? staticMember : present, memberId, updated, from.user())) {
             return outOfMemory();
         }
-        if (away != null && !away.memberId().equals(memberId)) {
-            present = replace(away);
+        if (staticMember != null && !staticMember.memberId().equals(memberId)) {
+            present = replace(staticMember);
         } else if (present != null && present.epoch() == Member.LEFT_TO_RETURN) {
             present = back(present);
         }
         Member before = present == null ? Member.joining(memberId, MemberSubscription.NONE) : present;
-        return answer(before, update(before, present == null, said, owned), true);
+        return answer(before, update(before, present == null, updated, owned), true);
     }
 
     private ConsumerGroupHeartbeatResponseData goOn() {
@@ -124,19 +125,19 @@ final class ConsumerHeartbeat {
                     "The consumer group member has epoch " + member.epoch() + ", not " + request.memberEpoch()
                             + ". The member must abandon all its partitions and rejoin.");
         }
-        MemberSubscription said = merge(request, from, member.subscription());
-        if (!on.admits(member, memberId, said, from.user())) {
+        MemberSubscription updated = merge(request, from, member.subscription());
+        if (!updater.admits(member, memberId, updated, from.user())) {
             return outOfMemory();
         }
-        if (group.pending().tooLarge.contains(said.regex())
-                && group.regexTopics(said.regex()).isEmpty()) {
-            on.refresh(); // resolves the expression again if the metadata has changed
+        if (group.pending().tooLarge.contains(updated.regex())
+                && group.regexTopics(updated.regex()).isEmpty()) {
+            updater.refresh(); // resolves the expression again if the metadata has changed
             return outOfMemory();
         }
         boolean full = request.rebalanceTimeoutMs() >= 0
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
                 && owned != null;
-        return answer(member, update(member, false, said, owned), full);
+        return answer(member, update(member, false, updated, owned), full);
     }
 
     private ConsumerGroupHeartbeatResponseData leave() {
@@ -148,10 +149,10 @@ final class ConsumerHeartbeat {
                     "Member " + memberId + " is not a member of group " + group.groupId() + ".");
         }
         if (request.memberEpoch() == Member.LEFT) {
-            on.remove(List.of(member));
+            updater.remove(List.of(member));
         } else {
-            on.refresh();
-            on.write(new Reconciled(
+            updater.refresh();
+            updater.write(new Reconciled(
                     group.groupId(),
                     memberId,
                     Member.LEFT_TO_RETURN,
@@ -160,7 +161,7 @@ final class ConsumerHeartbeat {
                     member.assigned(),
                     PartitionSet.EMPTY));
             group.clocks().endRebalance(memberId);
-            group.clocks().heard(memberId, on.turn().nowMs() + group.pending().sessionTimeoutMs);
+            group.clocks().heard(memberId, updater.turn().nowMs() + group.pending().sessionTimeoutMs);
         }
         return new ConsumerGroupHeartbeatResponseData().setMemberId(memberId).setMemberEpoch(request.memberEpoch());
     }
@@ -180,18 +181,18 @@ final class ConsumerHeartbeat {
     }
 
     /** Replaces a static member with its new incarnation, which inherits the assignment (KIP-345). */
-    private Member replace(Member away) {
-        PartitionSet target = group.target(away.memberId());
-        on.forget(away);
-        on.write(new Subscribed(group.groupId(), memberId, away.subscription()));
-        on.write(new Targeted(group.groupId(), memberId, target));
-        Member back = Member.joining(memberId, away.subscription());
-        on.write(Reconciled.of(group.groupId(), back(back, away.assigned())));
+    private Member replace(Member staticMember) {
+        PartitionSet target = group.target(staticMember.memberId());
+        updater.forget(staticMember);
+        updater.write(new Subscribed(group.groupId(), memberId, staticMember.subscription()));
+        updater.write(new Targeted(group.groupId(), memberId, target));
+        Member back = Member.joining(memberId, staticMember.subscription());
+        updater.write(Reconciled.of(group.groupId(), back(back, staticMember.assigned())));
         return group.member(memberId);
     }
 
     private Member back(Member member) {
-        on.write(Reconciled.of(group.groupId(), back(member, member.assigned())));
+        updater.write(Reconciled.of(group.groupId(), back(member, member.assigned())));
         return group.member(memberId);
     }
 
@@ -204,33 +205,33 @@ final class ConsumerHeartbeat {
      * Stores the member's subscription, updates the group epoch and target assignment, and reconciles the member by one
      * step.
      */
-    private Member update(Member before, boolean isNew, MemberSubscription said, PartitionSet owned) {
+    private Member update(Member before, boolean isNew, MemberSubscription updated, PartitionSet owned) {
         String assignor = group.assignor();
-        boolean otherTopics = !said.sameTopics(before.subscription());
-        if (isNew || !said.equals(before.subscription())) {
-            on.write(new Subscribed(group.groupId(), memberId, said));
+        boolean otherTopics = !updated.sameTopics(before.subscription());
+        if (isNew || !updated.equals(before.subscription())) {
+            updater.write(new Subscribed(group.groupId(), memberId, updated));
         }
         if (otherTopics) {
-            on.forgetUnusedRegexes();
+            updater.forgetUnusedRegexes();
         }
-        group.readers().heard(memberId, said.regex(), from.topics());
+        group.readers().heard(memberId, updated.regex(), from.topics());
         int epoch = group.epoch();
-        on.refresh();
+        updater.refresh();
         boolean changed = isNew || otherTopics || !assignor.equals(group.assignor());
         if (changed && epoch == group.epoch()) {
-            on.bumpEpoch();
+            updater.bumpEpoch();
         }
-        on.resolveRegexes();
-        on.assign();
-        Member now = on.reconcile(group.member(memberId), owned, otherTopics);
-        long nowMs = on.turn().nowMs();
+        updater.resolveRegexes();
+        updater.assign();
+        Member now = updater.reconcile(group.member(memberId), owned, otherTopics);
+        long nowMs = updater.turn().nowMs();
         group.clocks().heard(memberId, nowMs + group.pending().sessionTimeoutMs);
         if (now.state() == MemberState.UNREVOKED_PARTITIONS) {
             if (before.state() != MemberState.UNREVOKED_PARTITIONS
                     || !before.pendingRevocation().equals(now.pendingRevocation())) {
                 group.clocks().endRebalance(memberId);
             }
-            group.clocks().startRebalance(memberId, nowMs + said.rebalanceTimeoutMs());
+            group.clocks().startRebalance(memberId, nowMs + updated.rebalanceTimeoutMs());
         } else if (before.state() == MemberState.UNREVOKED_PARTITIONS || before.isClassic()) {
             group.clocks().endRebalance(memberId);
         }
@@ -292,8 +293,8 @@ final class ConsumerHeartbeat {
                 Optional.empty());
     }
 
-    private static String either(String said, String known) {
-        return said == null ? known : said;
+    private static String either(String updated, String known) {
+        return updated == null ? known : updated;
     }
 
     /** Returns the partitions that the member reports as owned, or null if the request omits them. */

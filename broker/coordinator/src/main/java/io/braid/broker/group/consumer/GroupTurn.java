@@ -22,11 +22,11 @@ final class GroupTurn {
     private static final long RETRY_ASSIGNMENT_MS = 5000;
 
     private final ServerAssignedGroup group;
-    private final Turn turn;
+    private final Turn context;
 
-    GroupTurn(ServerAssignedGroup group, Turn turn) {
+    GroupTurn(ServerAssignedGroup group, Turn context) {
         this.group = group;
-        this.turn = turn;
+        this.context = context;
     }
 
     ServerAssignedGroup group() {
@@ -34,11 +34,11 @@ final class GroupTurn {
     }
 
     Turn turn() {
-        return turn;
+        return context;
     }
 
     void write(ConsumerGroupRecord record) {
-        turn.write(record);
+        context.write(record);
     }
 
     /** Returns whether there is memory for a member with this subscription in place of {@code before}, which is null for a new one. */
@@ -53,7 +53,8 @@ final class GroupTurn {
     }
 
     private boolean admits(long moreBytes, boolean existing) {
-        return turn.admits(group.groupId(), group.pending().user, moreBytes, existing ? Growth.EXISTING : Growth.NEW);
+        return context.admits(
+                group.groupId(), group.pending().user, moreBytes, existing ? Growth.EXISTING : Growth.NEW);
     }
 
     // ---- metadata
@@ -63,7 +64,7 @@ final class GroupTurn {
      * number of topics. Bumps the group epoch if the topics changed.
      */
     void refresh() {
-        ClusterImage image = turn.image();
+        ClusterImage image = context.image();
         ServerAssignedGroup.Pending pending = group.pending();
         if (pending.imageVersion == image.version()) {
             return;
@@ -82,10 +83,10 @@ final class GroupTurn {
     /** Starts resolving the regular expressions on a background thread if their matches may have changed. */
     void resolveRegexes() {
         ServerAssignedGroup.Pending pending = group.pending();
-        if (!pending.resolving && RegexResolution.isNeeded(group, turn.image())) {
+        if (!pending.resolving && RegexResolution.isNeeded(group, context.image())) {
             pending.resolving = true;
-            turn.compute(RegexResolution.of(
-                    group, turn.image(), turn.memory().ceilingBytes() / GroupFootprint.ASSIGNED_TOPIC_BYTES));
+            context.compute(RegexResolution.of(
+                    group, context.image(), context.memory().ceilingBytes() / GroupFootprint.ASSIGNED_TOPIC_BYTES));
         }
     }
 
@@ -129,7 +130,7 @@ final class GroupTurn {
     private boolean admitsMatches(String regex, RegexResolution.Topics matches) {
         List<String> before = group.regexTopics(regex);
         long moreBytes = matches.truncated()
-                ? turn.memory().ceilingBytes() + 1
+                ? context.memory().ceilingBytes() + 1
                 : GroupFootprint.growthOfPattern(regex, before, matches.all());
         if (admits(moreBytes, before != null && !before.isEmpty())) {
             group.pending().tooLarge.remove(regex);
@@ -146,7 +147,7 @@ final class GroupTurn {
     // ---- epochs and targets
 
     void bumpEpoch() {
-        write(new EpochChanged(group.groupId(), group.epoch() + 1, group.hashOf(turn.image()), turn.nowMs()));
+        write(new EpochChanged(group.groupId(), group.epoch() + 1, group.hashOf(context.image()), context.nowMs()));
     }
 
     /**
@@ -160,17 +161,17 @@ final class GroupTurn {
             return;
         }
         long fromMs = pending.assignedMs + pending.assignmentIntervalMs;
-        if (turn.nowMs() < fromMs) {
+        if (context.nowMs() < fromMs) {
             pending.assignMs = fromMs;
             return;
         }
         pending.assignMs = Group.NEVER;
-        AssignmentRun run = AssignmentRun.of(group, turn.image());
+        AssignmentRun run = AssignmentRun.of(group, context.image());
         if (run.cost() <= group.config().inlineCost()) {
             onAssigned(run, run.assign());
         } else {
             pending.assigning = true;
-            turn.compute(run);
+            context.compute(run);
         }
     }
 
@@ -192,7 +193,7 @@ final class GroupTurn {
             moreBytes += GroupFootprint.of(target.getValue()) - GroupFootprint.of(group.target(target.getKey()));
         }
         if (!admits(group.footprint().growthOfTargets(moreBytes), true)) {
-            group.pending().assignedMs = turn.nowMs() + RETRY_ASSIGNMENT_MS;
+            group.pending().assignedMs = context.nowMs() + RETRY_ASSIGNMENT_MS;
             return;
         }
         for (AssignmentInput.Candidate candidate : run.input().members()) {
@@ -202,14 +203,14 @@ final class GroupTurn {
             }
             PartitionSet target = targets.get(candidate.memberId());
             if (!target.isEmpty()) {
-                group.pending().assignedMs = turn.nowMs();
+                group.pending().assignedMs = context.nowMs();
             }
             if (member != null && !target.equals(group.target(member.memberId()))) {
                 write(new Targeted(group.groupId(), member.memberId(), target));
             }
         }
         write(new TargetsComplete(group.groupId(), run.epoch()));
-        turn.rebalanced();
+        context.rebalanced();
     }
 
     // ---- members
@@ -224,7 +225,7 @@ final class GroupTurn {
         if (member.state() == MemberState.STABLE && member.epoch() == group.assignmentEpoch() && !subscriptionChanged) {
             return member;
         }
-        ClusterImage image = turn.image();
+        ClusterImage image = context.image();
         // The target may be older than the subscription. Deleted topics are dropped by the next target assignment.
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> {
             TopicImage topic = image.topic(id).orElse(null);
@@ -238,8 +239,8 @@ final class GroupTurn {
     }
 
     /** Removes members and releases their partitions. This may downgrade the group to a classic group. */
-    void remove(List<Member> gone) {
-        gone.forEach(this::forget);
+    void remove(List<Member> removed) {
+        removed.forEach(this::forget);
         forgetUnusedRegexes();
         bumpEpoch();
         if (group.isEmpty()) {

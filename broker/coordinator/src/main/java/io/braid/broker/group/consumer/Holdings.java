@@ -12,12 +12,12 @@ final class Holdings {
     private final Map<Uuid, PartitionRanges> held = new HashMap<>();
 
     static Holdings of(Collection<Member> members) {
-        Holdings holdings = new Holdings();
+        Holdings assignments = new Holdings();
         members.forEach(m -> {
-            holdings.add(m.assigned());
-            holdings.add(m.pendingRevocation());
+            assignments.add(m.assigned());
+            assignments.add(m.pendingRevocation());
         });
-        return holdings;
+        return assignments;
     }
 
     /**
@@ -45,8 +45,8 @@ final class Holdings {
 
     private void remove(PartitionSet before, PartitionSet kept) {
         before.minus(kept)
-                .forEach((topic, gone) -> held.computeIfPresent(topic, (t, ranges) -> {
-                    PartitionRanges left = ranges.minus(gone);
+                .forEach((topic, removed) -> held.computeIfPresent(topic, (t, ranges) -> {
+                    PartitionRanges left = ranges.minus(removed);
                     return left.isEmpty() ? null : left;
                 }));
     }

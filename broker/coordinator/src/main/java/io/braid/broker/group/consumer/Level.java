@@ -24,27 +24,27 @@ final class Level {
         int[] sorted = base.clone();
         Arrays.sort(sorted);
         long below = 0;
-        int wet = 0;
+        int filled = 0;
         // Filling the k lowest loads gives the level (amount + their sum) / k. Include the next load while the level
         // reaches it.
-        while (wet < n && (wet == 0 || (amount + below) / wet >= sorted[wet])) {
-            below += sorted[wet++];
+        while (filled < n && (filled == 0 || (amount + below) / filled >= sorted[filled])) {
+            below += sorted[filled++];
         }
-        int level = (int) ((amount + below) / wet);
-        int odd = (int) ((amount + below) % wet);
+        int level = (int) ((amount + below) / filled);
+        int remainder = (int) ((amount + below) % filled);
         for (int i = 0; i < n; i++) {
             given[i] = Math.max(0, level - base[i]);
         }
-        for (int i = 0; i < n && odd > 0; i++) {
+        for (int i = 0; i < n && remainder > 0; i++) {
             if (base[i] <= level && current[i] > given[i]) {
                 given[i]++;
-                odd--;
+                remainder--;
             }
         }
-        for (int i = 0; i < n && odd > 0; i++) {
+        for (int i = 0; i < n && remainder > 0; i++) {
             if (base[i] + given[i] == level) {
                 given[i]++;
-                odd--;
+                remainder--;
             }
         }
         return given;

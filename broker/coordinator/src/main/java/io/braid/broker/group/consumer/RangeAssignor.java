@@ -36,7 +36,8 @@ final class RangeAssignor implements Assignor {
                 byCount.computeIfAbsent(input.partitionCounts().get(topic), c -> new ArrayList<>())
                         .add(topic);
             }
-            byCount.forEach((count, alike) -> cut(count, alike, order(input, topics, alike), runs));
+            byCount.forEach(
+                    (count, coPartitioned) -> cut(count, coPartitioned, order(input, topics, coPartitioned), runs));
         }
         Map<String, PartitionSet> assigned = new LinkedHashMap<>();
         runs.forEach((member, byTopic) -> assigned.put(member, PartitionSet.of(byTopic)));
@@ -59,11 +60,11 @@ final class RangeAssignor implements Assignor {
     /**
      * Returns the subscribers ordered by the start of their current range. Members without one go last, ordered by id.
      */
-    private static List<String> order(AssignmentInput input, TopicClass topics, List<Uuid> alike) {
+    private static List<String> order(AssignmentInput input, TopicClass topics, List<Uuid> coPartitioned) {
         Map<String, Integer> starts = new HashMap<>();
         for (int i : topics.members()) {
             Candidate member = input.members().get(i);
-            starts.put(member.memberId(), start(member, alike));
+            starts.put(member.memberId(), start(member, coPartitioned));
         }
         return starts.keySet().stream()
                 .sorted(Comparator.<String>comparingInt(starts::get).thenComparing(Comparator.naturalOrder()))

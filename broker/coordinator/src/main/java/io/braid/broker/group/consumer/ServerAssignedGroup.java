@@ -68,7 +68,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     private final Subscriptions subscriptions = new Subscriptions();
     private final Map<String, Tenure> tenures = new HashMap<>();
     private int unstableMembers;
-    private Holdings holdings;
+    private Holdings assignments;
     private final GroupFootprint footprint;
 
     // Transient state, lost on restart.
@@ -212,10 +212,14 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     private static Holding holding(Member member) {
-        MemberSubscription said = member.subscription();
+        MemberSubscription subscription = member.subscription();
         PartitionSet assigned = member.assigned();
         return new Holding(
-                new GroupMember(member.memberId(), said.instanceId(), said.clientId(), said.clientHost()),
+                new GroupMember(
+                        member.memberId(),
+                        subscription.instanceId(),
+                        subscription.clientId(),
+                        subscription.clientHost()),
                 image -> assigned);
     }
 
@@ -283,10 +287,10 @@ final class ServerAssignedGroup implements ConsumerGroup {
 
     /** Returns the partitions in {@code wanted} that are neither assigned nor pending revocation. */
     PartitionSet free(PartitionSet wanted) {
-        if (holdings == null) {
-            holdings = Holdings.of(members.values());
+        if (assignments == null) {
+            assignments = Holdings.of(members.values());
         }
-        return holdings.free(wanted);
+        return assignments.free(wanted);
     }
 
     /** Returns whether the member subscribes to the topic by name, or by a regular expression and may describe it. */
@@ -389,15 +393,15 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     private void put(Member before, Member now) {
-        MemberSubscription said = before == null ? MemberSubscription.NONE : before.subscription();
-        subscriptions.replace(said, now == null ? MemberSubscription.NONE : now.subscription());
+        MemberSubscription subscription = before == null ? MemberSubscription.NONE : before.subscription();
+        subscriptions.replace(subscription, now == null ? MemberSubscription.NONE : now.subscription());
         footprint.onMember(before, now);
-        if (holdings != null) {
-            holdings.replace(before, now);
+        if (assignments != null) {
+            assignments.replace(before, now);
         }
         unstableMembers += unstable(now) - unstable(before);
         if (before != null && before.isStatic()) {
-            memberIdByInstance.remove(said.instanceId(), before.memberId());
+            memberIdByInstance.remove(subscription.instanceId(), before.memberId());
         }
         if (now == null) {
             if (before != null) {
@@ -436,7 +440,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public void remove(Turn turn) {
+    public void remove(Turn context) {
         List<Removed> records = new ArrayList<>();
         BiConsumer<Byte, String> removed = (type, subject) -> records.add(new Removed(type, groupId, subject));
         members.keySet().forEach(id -> {
@@ -447,7 +451,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         regexTopics.keySet().forEach(regex -> removed.accept(ConsumerRecord.REGEX, regex));
         removed.accept(ConsumerRecord.TARGETS_COMPLETE, "");
         removed.accept(ConsumerRecord.EPOCH, "");
-        records.forEach(turn::write);
+        records.forEach(context::write);
     }
 
     // ---- offsets
@@ -512,19 +516,19 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public void onDeadline(Turn turn) {
-        if (turn.nowMs() >= pending.assignMs) {
+    public void onDeadline(Turn context) {
+        if (context.nowMs() >= pending.assignMs) {
             pending.assignMs = NEVER;
-            new GroupTurn(this, turn).assign();
+            new GroupTurn(this, context).assign();
         }
-        if (turn.nowMs() < clocks.nextMs()) {
+        if (context.nowMs() < clocks.nextMs()) {
             return;
         }
         List<Member> due = members.values().stream()
-                .filter(m -> clocks.isDue(m.memberId(), turn.nowMs()))
+                .filter(m -> clocks.isDue(m.memberId(), context.nowMs()))
                 .toList();
         if (!due.isEmpty()) {
-            new GroupTurn(this, turn).remove(due);
+            new GroupTurn(this, context).remove(due);
         }
         clocks.findNext();
     }
@@ -543,7 +547,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public void failWaiting(Turn turn, Errors error) {
+    public void failWaiting(Turn context, Errors error) {
         // Requests of this protocol never wait in the group.
     }
 
@@ -551,25 +555,25 @@ final class ServerAssignedGroup implements ConsumerGroup {
 
     @Override
     public void classicJoin(
-            Turn turn, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply) {
-        turn.answer(reply, ClassicMembers.join(new GroupTurn(this, turn), request, from));
+            Turn context, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply) {
+        context.answer(reply, ClassicMembers.join(new GroupTurn(this, context), request, from));
     }
 
     @Override
     public void classicSync(
-            Turn turn, SyncGroupRequestData request, RequestInfo from, Reply<SyncGroupResponseData> reply) {
-        turn.answer(reply, ClassicMembers.sync(new GroupTurn(this, turn), request));
+            Turn context, SyncGroupRequestData request, RequestInfo from, Reply<SyncGroupResponseData> reply) {
+        context.answer(reply, ClassicMembers.sync(new GroupTurn(this, context), request));
     }
 
     @Override
     public void classicHeartbeat(
-            Turn turn, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply) {
-        turn.answer(reply, ClassicMembers.heartbeat(new GroupTurn(this, turn), request));
+            Turn context, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply) {
+        context.answer(reply, ClassicMembers.heartbeat(new GroupTurn(this, context), request));
     }
 
     @Override
-    public Errors classicLeave(Turn turn, MemberIdentity identity, RequestInfo from) {
-        return ClassicMembers.leave(new GroupTurn(this, turn), identity);
+    public Errors classicLeave(Turn context, MemberIdentity identity, RequestInfo from) {
+        return ClassicMembers.leave(new GroupTurn(this, context), identity);
     }
 
     /** Validates the member id and the instance id of a request (KIP-345). */

@@ -36,21 +36,21 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
 
     @Override
     public void heartbeat(
-            Turn turn,
+            Turn context,
             ConsumerGroupHeartbeatRequestData request,
             RequestInfo from,
             Reply<ConsumerGroupHeartbeatResponseData> reply) {
-        turn.answer(reply, heartbeat(turn, request, from));
+        context.answer(reply, heartbeat(context, request, from));
     }
 
     private ConsumerGroupHeartbeatResponseData heartbeat(
-            Turn turn, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
+            Turn context, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
         HeartbeatCheck.Refusal refusal = HeartbeatCheck.check(request, from.version(), config.assignors());
         if (refusal.error() != Errors.NONE) {
             return ConsumerHeartbeat.refusal(refusal.error(), refusal.message());
         }
         String groupId = request.groupId();
-        Group group = turn.group(groupId).orElse(null);
+        Group group = context.group(groupId).orElse(null);
         if (!(group instanceof ServerAssignedGroup)) {
             if (request.memberEpoch() != 0) {
                 return ConsumerHeartbeat.refusal(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
@@ -58,7 +58,7 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
             // Members of a classic group need up to three times their memory after the conversion.
             long moreBytes = ConsumerHeartbeat.bytesOfNewGroup(request, from)
                     + (group == null || group.isEmpty() ? 0 : 2 * group.bytes());
-            if (!turn.admits(groupId, from.user(), moreBytes, Growth.NEW)) {
+            if (!context.admits(groupId, from.user(), moreBytes, Growth.NEW)) {
                 return ConsumerHeartbeat.outOfMemory();
             }
             if (group instanceof ClassicGroup classic && !classic.isEmpty()) {
@@ -66,27 +66,27 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
                 if (!why.isEmpty()) {
                     return ConsumerHeartbeat.refusal(Errors.GROUP_ID_NOT_FOUND, why);
                 }
-                ClassicConversion.upgrade(turn, classic);
+                ClassicConversion.upgrade(context, classic);
             } else {
                 if (group instanceof ClassicGroup classic) {
-                    classic.convertTo(turn);
+                    classic.convertTo(context);
                 }
-                turn.write(new EpochChanged(groupId, ServerAssignedGroup.FIRST_EPOCH, 0, turn.nowMs()));
+                context.write(new EpochChanged(groupId, ServerAssignedGroup.FIRST_EPOCH, 0, context.nowMs()));
             }
         }
-        ServerAssignedGroup now = (ServerAssignedGroup) turn.group(groupId).orElseThrow();
-        return ConsumerHeartbeat.decide(new GroupTurn(now, turn), request, from);
+        ServerAssignedGroup now = (ServerAssignedGroup) context.group(groupId).orElseThrow();
+        return ConsumerHeartbeat.decide(new GroupTurn(now, context), request, from);
     }
 
     @Override
-    public DescribedGroup describe(Turn turn, String groupId) {
-        if (turn.group(groupId).orElse(null) instanceof ServerAssignedGroup group) {
-            return Description.of(group, turn.image());
+    public DescribedGroup describe(Turn context, String groupId) {
+        if (context.group(groupId).orElse(null) instanceof ServerAssignedGroup group) {
+            return Description.of(group, context.image());
         }
         return new DescribedGroup()
                 .setGroupId(groupId)
                 .setErrorCode(Errors.GROUP_ID_NOT_FOUND.code())
-                .setErrorMessage(notFound(groupId, turn.exists(groupId)));
+                .setErrorMessage(notFound(groupId, context.exists(groupId)));
     }
 
     private static String notFound(String groupId, boolean exists) {

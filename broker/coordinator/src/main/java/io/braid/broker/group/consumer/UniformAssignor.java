@@ -58,7 +58,7 @@ final class UniformAssignor implements Assignor {
             all.add(shares);
             topics.topics().forEach(t -> ofTopic.put(t, shares));
         }
-        int[] place = new int[all.size()];
+        int[] position = new int[all.size()];
         for (int i = 0; i < all.size(); i++) {
             all.get(i).index = i;
         }
@@ -83,10 +83,10 @@ final class UniformAssignor implements Assignor {
             });
             for (Shares shares : all) {
                 int[] subscribers = shares.topics.members();
-                int at = place[shares.index];
+                int at = position[shares.index];
                 if (at < subscribers.length && subscribers[at] == m) {
                     shares.keep(at, kept[shares.index]);
-                    place[shares.index]++;
+                    position[shares.index]++;
                 }
             }
         }
@@ -131,9 +131,9 @@ final class UniformAssignor implements Assignor {
             this.counts = new int[kept.length];
         }
 
-        void keep(int place, PartitionSet.Builder partitions) {
-            kept[place] = partitions == null ? PartitionSet.EMPTY : partitions.build();
-            counts[place] = kept[place].size();
+        void keep(int position, PartitionSet.Builder partitions) {
+            kept[position] = partitions == null ? PartitionSet.EMPTY : partitions.build();
+            counts[position] = kept[position].size();
         }
 
         void addTo(int[] loads) {

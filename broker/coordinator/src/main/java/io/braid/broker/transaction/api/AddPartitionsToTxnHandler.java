@@ -73,17 +73,17 @@ public final class AddPartitionsToTxnHandler
         }
         ClusterImage image = metadata.image();
         TreeSet<Participant> shards = new TreeSet<>();
-        boolean sound = true;
+        boolean valid = true;
         for (AddPartitionsToTxnTopic topic : transaction.topics()) {
             for (int partition : topic.partitions()) {
-                sound &= refusal(caller, fromClient, image, topic.name(), partition) == Errors.NONE;
-                if (sound) {
+                valid &= refusal(caller, fromClient, image, topic.name(), partition) == Errors.NONE;
+                if (valid) {
                     shards.add(Participant.shard(
                             image.topic(topic.name()).orElseThrow().shardOf(partition)));
                 }
             }
         }
-        if (!sound) {
+        if (!valid) {
             return CompletableFuture.completedFuture(each(transaction, (topic, partition) -> {
                 Errors error = refusal(caller, fromClient, image, topic, partition);
                 return error == Errors.NONE ? Errors.OPERATION_NOT_ATTEMPTED : error;

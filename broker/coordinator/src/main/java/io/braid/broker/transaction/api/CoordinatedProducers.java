@@ -28,11 +28,15 @@ public final class CoordinatedProducers implements TransactionalProducers {
         if (refusal != Errors.NONE) {
             return CompletableFuture.failedFuture(refusal.exception());
         }
-        Optional<Producer> as = request.producerId() == RecordBatch.NO_PRODUCER_ID
+        Optional<Producer> expected = request.producerId() == RecordBatch.NO_PRODUCER_ID
                 ? Optional.empty()
                 : Optional.of(new Producer(request.producerId(), request.producerEpoch()));
         return transactions
-                .init(request.transactionalId(), caller.principal().toString(), request.transactionTimeoutMs(), as)
+                .init(
+                        request.transactionalId(),
+                        caller.principal().toString(),
+                        request.transactionTimeoutMs(),
+                        expected)
                 .thenApply(producer -> new InitProducerIdResponseData()
                         .setProducerId(producer.id())
                         .setProducerEpoch(producer.epoch()));

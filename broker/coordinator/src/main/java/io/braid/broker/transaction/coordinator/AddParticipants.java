@@ -27,31 +27,31 @@ record AddParticipants(
     }
 
     @Override
-    public void decide(TransactionTurn turn) {
-        TransactionState state = turn.state(key).orElse(null);
+    public void decide(TransactionTurn context) {
+        TransactionState state = context.state(key).orElse(null);
         Errors error = state == null ? Errors.INVALID_PRODUCER_ID_MAPPING : producer.check(state);
         if (error != Errors.NONE) {
-            turn.answer(reply, error);
+            context.answer(reply, error);
         } else if (state.status().isEnding()) {
-            turn.awaitEnd(this);
+            context.awaitEnd(this);
         } else if (participants.stream().anyMatch(state::hasDeferredMarker)) {
-            turn.answer(reply, Errors.CONCURRENT_TRANSACTIONS);
+            context.answer(reply, Errors.CONCURRENT_TRANSACTIONS);
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean all = open && participants.stream().allMatch(state.participants()::contains);
             if (!all && verifyOnly) {
-                turn.answer(reply, Errors.TRANSACTION_ABORTABLE);
+                context.answer(reply, Errors.TRANSACTION_ABORTABLE);
                 return;
             }
             if (!all) {
-                TransactionState next = state.with(participants, false, turn.nowMs());
-                if (!turn.admits(key, "", next)) {
-                    turn.answer(reply, Errors.POLICY_VIOLATION);
+                TransactionState next = state.with(participants, false, context.nowMs());
+                if (!context.admits(key, "", next)) {
+                    context.answer(reply, Errors.POLICY_VIOLATION);
                     return;
                 }
-                turn.write(key, next);
+                context.write(key, next);
             }
-            turn.answer(reply, Errors.NONE);
+            context.answer(reply, Errors.NONE);
         }
     }
 }

@@ -17,9 +17,10 @@ record DescribeTransaction(String key, Reply<TransactionState> reply) implements
     }
 
     @Override
-    public void decide(TransactionTurn turn) {
-        turn.state(key)
+    public void decide(TransactionTurn context) {
+        context.state(key)
                 .ifPresentOrElse(
-                        state -> turn.answer(reply, state), () -> turn.fail(reply, Errors.TRANSACTIONAL_ID_NOT_FOUND));
+                        state -> context.answer(reply, state),
+                        () -> context.fail(reply, Errors.TRANSACTIONAL_ID_NOT_FOUND));
     }
 }

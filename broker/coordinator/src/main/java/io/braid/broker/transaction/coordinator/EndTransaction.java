@@ -31,22 +31,22 @@ record EndTransaction(
     }
 
     @Override
-    public void decide(TransactionTurn turn) {
-        TransactionState state = turn.state(key).orElse(null);
+    public void decide(TransactionTurn context) {
+        TransactionState state = context.state(key).orElse(null);
         if (state == null) {
-            turn.fail(reply, Errors.INVALID_PRODUCER_ID_MAPPING);
+            context.fail(reply, Errors.INVALID_PRODUCER_ID_MAPPING);
         } else if (isDecided(state) && state.isRetryAfterEnd(producer.id(), producer.epoch())) {
-            repeat(turn, state);
+            repeat(context, state);
         } else if (producer.check(state) != Errors.NONE) {
-            turn.fail(reply, producer.check(state));
+            context.fail(reply, producer.check(state));
         } else if (state.status() == TransactionStatus.ONGOING) {
-            end(turn, state);
+            end(context, state);
         } else if (epochs) {
-            endNothing(turn, state);
+            endNothing(context, state);
         } else if (isDecided(state)) {
-            repeat(turn, state);
+            repeat(context, state);
         } else {
-            turn.fail(reply, Errors.INVALID_TXN_STATE);
+            context.fail(reply, Errors.INVALID_TXN_STATE);
         }
     }
 
@@ -55,19 +55,19 @@ record EndTransaction(
     }
 
     /** Handles a retry from a client that missed the response. */
-    private void repeat(TransactionTurn turn, TransactionState state) {
+    private void repeat(TransactionTurn context, TransactionState state) {
         if (commit != state.status().commits()) {
-            turn.fail(reply, Errors.INVALID_TXN_STATE);
+            context.fail(reply, Errors.INVALID_TXN_STATE);
         } else if (state.producerEpoch() > TransactionState.LAST_EPOCH
                 && state.nextProducerId() == TransactionState.NO_PRODUCER) {
             // The coordinator's abort used up the last epoch, so the producer needs a new id.
             if (epochs && producer.epoch() == state.lastEpoch()) {
-                endNothing(turn, state);
+                endNothing(context, state);
             } else {
-                turn.fail(reply, Errors.PRODUCER_FENCED);
+                context.fail(reply, Errors.PRODUCER_FENCED);
             }
         } else {
-            answer(turn, state);
+            answer(context, state);
         }
     }
 
@@ -75,24 +75,24 @@ record EndTransaction(
      * Handles an EndTxn without an open transaction. A KIP-890 client may not know whether any of its writes arrived,
      * so it needs a new epoch that fences late ones.
      */
-    private void endNothing(TransactionTurn turn, TransactionState state) {
+    private void endNothing(TransactionTurn context, TransactionState state) {
         if (commit) {
-            turn.fail(reply, Errors.INVALID_TXN_STATE);
+            context.fail(reply, Errors.INVALID_TXN_STATE);
         } else if (state.status().isEnding()) {
-            turn.awaitEnd(this);
+            context.awaitEnd(this);
         } else {
-            end(turn, state);
+            end(context, state);
         }
     }
 
-    private void end(TransactionTurn turn, TransactionState state) {
+    private void end(TransactionTurn context, TransactionState state) {
         boolean needsId = epochs && state.isExhausted();
         if (needsId && freshId == InitProducer.NOT_ASKED) {
-            turn.withProducerId(id -> new EndTransaction(key, producer, commit, epochs, id, reply));
+            context.withProducerId(id -> new EndTransaction(key, producer, commit, epochs, id, reply));
             return;
         }
         if (needsId && freshId < 0) {
-            turn.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+            context.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
             return;
         }
         short epoch = (short) Math.min(state.producerEpoch(), TransactionState.LAST_EPOCH);
@@ -102,15 +102,15 @@ record EndTransaction(
                 epochs ? epoch : state.lastEpoch(),
                 needsId ? freshId : TransactionState.NO_PRODUCER,
                 epochs,
-                turn.nowMs());
-        turn.write(key, ending);
-        answer(turn, ending);
-        turn.end(key);
+                context.nowMs());
+        context.write(key, ending);
+        answer(context, ending);
+        context.end(key);
     }
 
-    private void answer(TransactionTurn turn, TransactionState state) {
+    private void answer(TransactionTurn context, TransactionState state) {
         boolean rotates = state.nextProducerId() != TransactionState.NO_PRODUCER;
-        turn.answer(
+        context.answer(
                 reply,
                 rotates
                         ? new ProducerIdentity(state.nextProducerId(), (short) 0)

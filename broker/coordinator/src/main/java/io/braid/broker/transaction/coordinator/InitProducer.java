@@ -35,27 +35,27 @@ record InitProducer(
     }
 
     @Override
-    public void decide(TransactionTurn turn) {
-        if (timeoutMs <= 0 || timeoutMs > turn.config().maxTimeoutMs()) {
-            turn.fail(reply, Errors.INVALID_TRANSACTION_TIMEOUT);
+    public void decide(TransactionTurn context) {
+        if (timeoutMs <= 0 || timeoutMs > context.config().maxTimeoutMs()) {
+            context.fail(reply, Errors.INVALID_TRANSACTION_TIMEOUT);
             return;
         }
-        Optional<TransactionState> known = turn.state(key);
+        Optional<TransactionState> known = context.state(key);
         if (known.isEmpty()) {
-            TransactionState created = TransactionState.created(freshId, timeoutMs, turn.nowMs());
-            if (!turn.admits(key, user, created)) {
-                turn.fail(reply, Errors.POLICY_VIOLATION);
-            } else if (hasFreshId(turn)) {
-                give(turn, created);
+            TransactionState created = TransactionState.created(freshId, timeoutMs, context.nowMs());
+            if (!context.admits(key, user, created)) {
+                context.fail(reply, Errors.POLICY_VIOLATION);
+            } else if (hasFreshId(context)) {
+                give(context, created);
             }
         } else if (isFenced(known.get())) {
-            turn.fail(reply, Errors.PRODUCER_FENCED);
+            context.fail(reply, Errors.PRODUCER_FENCED);
         } else if (known.get().status().isEnding()) {
-            turn.awaitEnd(this);
+            context.awaitEnd(this);
         } else if (known.get().status() == TransactionStatus.ONGOING) {
-            abort(turn, known.get());
+            abort(context, known.get());
         } else {
-            renew(turn, known.get());
+            renew(context, known.get());
         }
     }
 
@@ -76,44 +76,44 @@ record InitProducer(
     }
 
     /** Aborts the open transaction, and processes this request again once the abort has completed. */
-    private void abort(TransactionTurn turn, TransactionState state) {
+    private void abort(TransactionTurn context, TransactionState state) {
         short former = as.isPresent() ? state.producerEpoch() : TransactionState.NO_EPOCH;
-        TransactionCore.abort(turn, key, state, former);
-        if (turn.state(key).orElseThrow().status().isEnding()) {
-            turn.awaitEnd(this);
+        TransactionCore.abort(context, key, state, former);
+        if (context.state(key).orElseThrow().status().isEnding()) {
+            context.awaitEnd(this);
         } else {
-            decide(turn);
+            decide(context);
         }
     }
 
-    private void renew(TransactionTurn turn, TransactionState state) {
+    private void renew(TransactionTurn context, TransactionState state) {
         boolean current = as.isEmpty() || as.get().epoch() == state.producerEpoch();
         short former = as.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
         if (!current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
-            answer(turn, state); // the producer missed a response, or its transaction timed out
+            answer(context, state); // the producer missed a response, or its transaction timed out
         } else if (!state.isExhausted()) {
-            give(turn, state.renewed(former, timeoutMs, turn.nowMs()));
-        } else if (hasFreshId(turn)) {
-            give(turn, state.rotated(freshId, former, timeoutMs, turn.nowMs()));
+            give(context, state.renewed(former, timeoutMs, context.nowMs()));
+        } else if (hasFreshId(context)) {
+            give(context, state.rotated(freshId, former, timeoutMs, context.nowMs()));
         }
     }
 
     /** Returns whether a new producer id is available. If not, requests one or fails the request. */
-    private boolean hasFreshId(TransactionTurn turn) {
+    private boolean hasFreshId(TransactionTurn context) {
         if (freshId == NOT_ASKED) {
-            turn.withProducerId(id -> new InitProducer(key, user, timeoutMs, as, id, reply));
+            context.withProducerId(id -> new InitProducer(key, user, timeoutMs, as, id, reply));
         } else if (freshId < 0) {
-            turn.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+            context.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
         }
         return freshId >= 0;
     }
 
-    private void give(TransactionTurn turn, TransactionState state) {
-        turn.write(key, state);
-        answer(turn, state);
+    private void give(TransactionTurn context, TransactionState state) {
+        context.write(key, state);
+        answer(context, state);
     }
 
-    private void answer(TransactionTurn turn, TransactionState state) {
-        turn.answer(reply, new ProducerIdentity(state.producerId(), state.producerEpoch()));
+    private void answer(TransactionTurn context, TransactionState state) {
+        context.answer(reply, new ProducerIdentity(state.producerId(), state.producerEpoch()));
     }
 }

@@ -25,33 +25,33 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
     }
 
     @Override
-    public void decide(TransactionTurn turn) {
-        TransactionState state = turn.state(key()).orElse(null);
+    public void decide(TransactionTurn context) {
+        TransactionState state = context.state(key()).orElse(null);
         Errors error = state == null
                 ? Errors.INVALID_PRODUCER_ID_MAPPING
                 : new ProducerIdentity(join.producerId(), join.producerEpoch()).check(state);
         if (error != Errors.NONE) {
-            turn.answer(reply, Joined.failed(error));
+            context.answer(reply, Joined.failed(error));
         } else if (state.status().isEnding()) {
-            turn.awaitEnd(this);
+            context.awaitEnd(this);
         } else if (state.hasDeferredMarker(join.participant())) {
-            turn.answer(reply, Joined.failed(Errors.CONCURRENT_TRANSACTIONS));
+            context.answer(reply, Joined.failed(Errors.CONCURRENT_TRANSACTIONS));
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean known = open && state.participants().contains(join.participant());
             if (!known && join.announced()) {
-                turn.answer(reply, Joined.failed(Errors.INVALID_TXN_STATE));
+                context.answer(reply, Joined.failed(Errors.INVALID_TXN_STATE));
                 return;
             }
             if (!known) {
-                TransactionState next = state.with(List.of(join.participant()), true, turn.nowMs());
-                if (!turn.admits(key(), "", next)) {
-                    turn.answer(reply, Joined.failed(Errors.POLICY_VIOLATION));
+                TransactionState next = state.with(List.of(join.participant()), true, context.nowMs());
+                if (!context.admits(key(), "", next)) {
+                    context.answer(reply, Joined.failed(Errors.POLICY_VIOLATION));
                     return;
                 }
-                turn.write(key(), next);
+                context.write(key(), next);
             }
-            turn.answer(reply, new Joined(Errors.NONE, turn.stamp(key())));
+            context.answer(reply, new Joined(Errors.NONE, context.stamp(key())));
         }
     }
 }

@@ -23,9 +23,9 @@ final class LocalParticipants {
     }
 
     /** Sends an outcome to local participants and returns their error codes in order. */
-    CompletableFuture<List<Errors>> end(TransactionEnd end, List<Told> told) {
-        List<CompletableFuture<Errors>> answers = new ArrayList<>(told.size());
-        for (Told one : told) {
+    CompletableFuture<List<Errors>> end(TransactionEnd end, List<Told> targets) {
+        List<CompletableFuture<Errors>> answers = new ArrayList<>(targets.size());
+        for (Told one : targets) {
             CompletableFuture<Errors> answer = new CompletableFuture<>();
             Participant participant = one.participant();
             if (participant.kind() == Participant.Kind.SHARD) {

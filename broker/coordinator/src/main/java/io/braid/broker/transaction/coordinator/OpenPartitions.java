@@ -23,13 +23,13 @@ final class OpenPartitions {
 
     private final int nodeId;
     private final Supplier<ClusterImage> image;
-    private final LocalParticipants here;
+    private final LocalParticipants local;
     private final PeerCalls peers;
 
-    OpenPartitions(int nodeId, Supplier<ClusterImage> image, LocalParticipants here, PeerCalls peers) {
+    OpenPartitions(int nodeId, Supplier<ClusterImage> image, LocalParticipants local, PeerCalls peers) {
         this.nodeId = nodeId;
         this.image = image;
-        this.here = here;
+        this.local = local;
         this.peers = peers;
     }
 
@@ -59,7 +59,7 @@ final class OpenPartitions {
     private CompletableFuture<List<OpenPartition>> ask(
             int leader, String clusterId, long producerId, List<Integer> shards) {
         if (leader == nodeId) {
-            return here.open(producerId, shards);
+            return local.open(producerId, shards);
         }
         return peers.ask(
                         leader,

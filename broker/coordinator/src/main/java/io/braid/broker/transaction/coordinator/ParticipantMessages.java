@@ -28,41 +28,41 @@ final class ParticipantMessages {
 
     private final int nodeId;
     private final Supplier<ClusterImage> image;
-    private final LocalParticipants here;
+    private final LocalParticipants local;
     private final PeerCalls peers;
 
-    ParticipantMessages(int nodeId, Supplier<ClusterImage> image, LocalParticipants here, PeerCalls peers) {
+    ParticipantMessages(int nodeId, Supplier<ClusterImage> image, LocalParticipants local, PeerCalls peers) {
         this.nodeId = nodeId;
         this.image = image;
-        this.here = here;
+        this.local = local;
         this.peers = peers;
     }
 
     /** Sends the outcome and reports the results to {@code answers}, once per broker. */
-    void tell(Effects.Order order, Consumer<ParticipantsAnswered> answers) {
+    void tell(Effects.Order request, Consumer<ParticipantsAnswered> answers) {
         ClusterImage now = image.get();
-        List<Participant> unled = new ArrayList<>();
+        List<Participant> leaderless = new ArrayList<>();
         Map<Integer, List<Told>> byLeader = new TreeMap<>();
-        for (Participant one : order.to()) {
+        for (Participant one : request.to()) {
             Optional<ShardImage> shard = shardOf(one, now);
             if (shard.isEmpty()) {
                 // The participant was deleted with its topic, so there is nothing to complete.
                 answers.accept(new ParticipantsAnswered(
-                        order.transactionalId(), order.end().stamp(), List.of(one), List.of()));
+                        request.transactionalId(), request.end().stamp(), List.of(one), List.of()));
             } else if (shard.get().leader() == ShardImage.NO_LEADER) {
-                unled.add(one);
+                leaderless.add(one);
             } else {
                 byLeader.computeIfAbsent(shard.get().leader(), id -> new ArrayList<>())
                         .add(new Told(one, shard.get().leaderEpoch()));
             }
         }
-        if (!unled.isEmpty()) {
+        if (!leaderless.isEmpty()) {
             answers.accept(new ParticipantsAnswered(
-                    order.transactionalId(), order.end().stamp(), List.of(), unled));
+                    request.transactionalId(), request.end().stamp(), List.of(), leaderless));
         }
-        byLeader.forEach((leader, told) -> {
-            var unused = tell(leader, now.clusterId(), order.end(), told)
-                    .thenAccept(errors -> answers.accept(answer(order, told, errors)));
+        byLeader.forEach((leader, targets) -> {
+            var unused = tell(leader, now.clusterId(), request.end(), targets)
+                    .thenAccept(errors -> answers.accept(answer(request, targets, errors)));
         });
     }
 
@@ -75,34 +75,34 @@ final class ParticipantMessages {
     }
 
     /** Never completes exceptionally. */
-    private CompletableFuture<List<Errors>> tell(int leader, String clusterId, TransactionEnd end, List<Told> told) {
+    private CompletableFuture<List<Errors>> tell(int leader, String clusterId, TransactionEnd end, List<Told> targets) {
         if (leader == nodeId) {
-            return here.end(end, told);
+            return local.end(end, targets);
         }
         return peers.ask(
                         leader,
                         ReplicationApis.TRANSACTION_END,
-                        new TransactionEndRequest(clusterId, end, told),
+                        new TransactionEndRequest(clusterId, end, targets),
                         TIMEOUT)
                 .handle((answer, failure) -> failure == null ? ((TransactionEndResponse) answer).errors() : List.of());
     }
 
-    private static ParticipantsAnswered answer(Effects.Order order, List<Told> told, List<Errors> errors) {
+    private static ParticipantsAnswered answer(Effects.Order request, List<Told> targets, List<Errors> errors) {
         List<Participant> ended = new ArrayList<>();
         List<Participant> notYet = new ArrayList<>();
-        for (int i = 0; i < told.size(); i++) {
+        for (int i = 0; i < targets.size(); i++) {
             boolean over = i < errors.size() && errors.get(i) == Errors.NONE;
-            (over ? ended : notYet).add(told.get(i).participant());
+            (over ? ended : notYet).add(targets.get(i).participant());
         }
-        return new ParticipantsAnswered(order.transactionalId(), order.end().stamp(), ended, notYet);
+        return new ParticipantsAnswered(request.transactionalId(), request.end().stamp(), ended, notYet);
     }
 
     /** Returns a reply that runs an action once its records are committed, and does nothing if they are not. */
-    static <T> Reply<T> whenCommitted(Consumer<T> take) {
+    static <T> Reply<T> whenCommitted(Consumer<T> action) {
         return new Reply<>() {
             @Override
             public void send(T what) {
-                take.accept(what);
+                action.accept(what);
             }
 
             @Override

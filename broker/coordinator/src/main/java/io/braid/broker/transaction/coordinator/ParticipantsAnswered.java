@@ -17,7 +17,7 @@ record ParticipantsAnswered(String key, long stamp, List<Participant> ended, Lis
     }
 
     @Override
-    public void decide(TransactionTurn turn) {
-        turn.answered(this);
+    public void decide(TransactionTurn context) {
+        context.answered(this);
     }
 }

@@ -24,13 +24,14 @@ import org.apache.kafka.common.protocol.Errors;
 /** Handles transaction requests from other brokers. Thread-safe. */
 public final class PeerHandler implements RequestHandler {
     private final Supplier<ClusterImage> image;
-    private final LocalParticipants here;
+    private final LocalParticipants local;
     private final Function<Join, CompletableFuture<Joined>> joins;
 
     /** @param joins processes a join locally, or reports that another broker is the coordinator */
-    PeerHandler(Supplier<ClusterImage> image, LocalParticipants here, Function<Join, CompletableFuture<Joined>> joins) {
+    PeerHandler(
+            Supplier<ClusterImage> image, LocalParticipants local, Function<Join, CompletableFuture<Joined>> joins) {
         this.image = image;
-        this.here = here;
+        this.local = local;
         this.joins = joins;
     }
 
@@ -66,7 +67,7 @@ public final class PeerHandler implements RequestHandler {
 
     private CompletableFuture<ApiMessage> end(TransactionEndRequest request) {
         CompletableFuture<List<Errors>> ended = isOurs(request.clusterId())
-                ? here.end(request.end(), request.told())
+                ? local.end(request.end(), request.told())
                 : CompletableFuture.completedFuture(
                         Collections.nCopies(request.told().size(), Errors.INCONSISTENT_CLUSTER_ID));
         return ended.thenApply(TransactionEndResponse::new);
@@ -77,7 +78,7 @@ public final class PeerHandler implements RequestHandler {
             return CompletableFuture.completedFuture(
                     new OpenPartitionsResponse(Errors.INCONSISTENT_CLUSTER_ID, List.of()));
         }
-        return here.open(request.producerId(), request.shards())
+        return local.open(request.producerId(), request.shards())
                 .handle((found, failure) -> failure == null
                         ? new OpenPartitionsResponse(Errors.NONE, found)
                         : new OpenPartitionsResponse(Errors.NOT_LEADER_OR_FOLLOWER, List.of()));

@@ -83,11 +83,17 @@ public final class TransactionCoordinator {
      * Assigns a transactional id to a producer, with an epoch that fences the previous producer.
      *
      * @param user the principal that is charged for a new id
-     * @param as the producer's current id and epoch, if it is recovering from an error
+     * @param expected the producer's current id and epoch, if it is recovering from an error
      */
-    public CompletableFuture<Producer> init(String transactionalId, String user, int timeoutMs, Optional<Producer> as) {
+    public CompletableFuture<Producer> init(
+            String transactionalId, String user, int timeoutMs, Optional<Producer> expected) {
         return this.<ProducerIdentity>ask(reply -> new InitProducer(
-                        transactionalId, user, timeoutMs, as.map(Producer::identity), InitProducer.NOT_ASKED, reply))
+                        transactionalId,
+                        user,
+                        timeoutMs,
+                        expected.map(Producer::identity),
+                        InitProducer.NOT_ASKED,
+                        reply))
                 .thenApply(Producer::of);
     }
 
@@ -105,11 +111,12 @@ public final class TransactionCoordinator {
      * Commits or aborts a transaction. Completes once the decision is in the log, with the producer id and epoch to use
      * next.
      *
-     * @param epochs whether every transaction bumps the producer epoch
+     * @param bumpsEpoch whether every transaction bumps the producer epoch
      */
-    public CompletableFuture<Producer> end(String transactionalId, Producer producer, boolean commit, boolean epochs) {
+    public CompletableFuture<Producer> end(
+            String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch) {
         return this.<ProducerIdentity>ask(reply -> new EndTransaction(
-                        transactionalId, producer.identity(), commit, epochs, InitProducer.NOT_ASKED, reply))
+                        transactionalId, producer.identity(), commit, bumpsEpoch, InitProducer.NOT_ASKED, reply))
                 .thenApply(Producer::of);
     }
 

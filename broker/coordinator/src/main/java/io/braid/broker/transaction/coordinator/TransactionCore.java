@@ -96,21 +96,21 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     @Override
     public Decision<TransactionRecord, TransactionRequest> decide(
             TransactionRequest request, ClusterImage image, long nowMs) {
-        TransactionTurn turn = turn(image, nowMs);
-        request.decide(turn);
+        TransactionTurn context = turn(image, nowMs);
+        request.decide(context);
         reschedule(request.key());
-        return turn.decision();
+        return context.decision();
     }
 
     @Override
     public Decision<TransactionRecord, TransactionRequest> tick(ClusterImage image, long nowMs) {
-        TransactionTurn turn = turn(image, nowMs);
-        for (String id : deadlines.due(turn.nowMs())) {
-            onDeadline(turn, id);
+        TransactionTurn context = turn(image, nowMs);
+        for (String id : deadlines.due(context.nowMs())) {
+            onDeadline(context, id);
             reschedule(id);
         }
-        expiry.poll(turn.nowMs(), states::keys, id -> removeIfExpired(turn, id));
-        return turn.decision();
+        expiry.poll(context.nowMs(), states::keys, id -> removeIfExpired(context, id));
+        return context.decision();
     }
 
     @Override
@@ -118,34 +118,34 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         return Math.min(deadlines.nextMs(), expiry.nextMs());
     }
 
-    private void removeIfExpired(TransactionTurn turn, String id) {
+    private void removeIfExpired(TransactionTurn context, String id) {
         states.get(id)
                 .filter(state -> state.status() != TransactionStatus.ONGOING
                         && !state.status().isEnding())
                 .filter(state ->
-                        state.deferred().isEmpty() && turn.nowMs() - state.updatedMs() >= config.idExpirationMs())
-                .ifPresent(state -> turn.remove(id));
+                        state.deferred().isEmpty() && context.nowMs() - state.updatedMs() >= config.idExpirationMs())
+                .ifPresent(state -> context.remove(id));
     }
 
-    private void onDeadline(TransactionTurn turn, String id) {
+    private void onDeadline(TransactionTurn context, String id) {
         TransactionState state = states.get(id).orElse(null);
         if (state == null) {
             return;
         }
-        if (state.status() == TransactionStatus.ONGOING && timeoutAtMs(id, state) <= turn.nowMs()) {
-            abort(turn, id, state, state.producerEpoch()); // the producer may recover (KIP-588)
-            turn.answer(effects.timedOut(), id);
+        if (state.status() == TransactionStatus.ONGOING && timeoutAtMs(id, state) <= context.nowMs()) {
+            abort(context, id, state, state.producerEpoch()); // the producer may recover (KIP-588)
+            context.answer(effects.timedOut(), id);
         }
         for (DeferredMarker marker : state.deferred()) {
-            turn.answer(
+            context.answer(
                     effects.ending(),
                     new Effects.Order(id, marker.end(), List.of(Participant.shard(marker.shardId()))));
         }
         OpenTransaction transaction = open.get(id);
         if (transaction != null) {
-            tell(turn, id, transaction.takeRetries(turn.nowMs()));
-            for (TransactionRequest request : transaction.takeImpatient(turn.nowMs())) {
-                turn.answer(refusing(request), Errors.CONCURRENT_TRANSACTIONS);
+            tell(context, id, transaction.takeRetries(context.nowMs()));
+            for (TransactionRequest request : transaction.takeImpatient(context.nowMs())) {
+                context.answer(refusing(request), Errors.CONCURRENT_TRANSACTIONS);
             }
         }
     }
@@ -155,12 +155,13 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
      *
      * @param formerEpoch the producer's epoch if it may recover, otherwise -1
      */
-    static void abort(TransactionTurn turn, String id, TransactionState state, short formerEpoch) {
+    static void abort(TransactionTurn context, String id, TransactionState state, short formerEpoch) {
         short fencing = (short) (state.producerEpoch() + 1);
-        turn.write(
+        context.write(
                 id,
-                state.ending(false, fencing, formerEpoch, TransactionState.NO_PRODUCER, state.epochs(), turn.nowMs()));
-        turn.end(id);
+                state.ending(
+                        false, fencing, formerEpoch, TransactionState.NO_PRODUCER, state.epochs(), context.nowMs()));
+        context.end(id);
     }
 
     /**
@@ -173,19 +174,19 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     // ---- completing transactions
 
     /** Starts completing a transaction; see {@link TransactionTurn#end}. */
-    void end(TransactionTurn turn, String id) {
+    void end(TransactionTurn context, String id) {
         List<Participant> all = states.get(id).orElseThrow().participants().toList();
-        open(id).tell(all, turn.nowMs());
+        open(id).tell(all, context.nowMs());
         if (all.isEmpty()) {
-            ended(turn, id, states.get(id).orElseThrow());
+            ended(context, id, states.get(id).orElseThrow());
         } else {
-            tell(turn, id, all);
+            tell(context, id, all);
         }
     }
 
-    private void tell(TransactionTurn turn, String id, List<Participant> participants) {
+    private void tell(TransactionTurn context, String id, List<Participant> participants) {
         if (!participants.isEmpty()) {
-            turn.answer(effects.ending(), new Effects.Order(id, outcome(id), participants));
+            context.answer(effects.ending(), new Effects.Order(id, outcome(id), participants));
         }
     }
 
@@ -196,8 +197,8 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     /** Processes the responses of some participants. */
-    void answered(TransactionTurn turn, ParticipantsAnswered answers) {
-        removeDelivered(turn, answers);
+    void answered(TransactionTurn context, ParticipantsAnswered answers) {
+        removeDelivered(context, answers);
         OpenTransaction transaction = open.get(answers.key());
         TransactionState state = states.get(answers.key()).orElse(null);
         if (transaction == null
@@ -206,16 +207,16 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
                 || !state.status().isEnding()) {
             return;
         }
-        transaction.answered(answers.ended(), answers.notYet(), turn.nowMs());
+        transaction.answered(answers.ended(), answers.notYet(), context.nowMs());
         if (transaction.allHaveEnded()) {
-            ended(turn, answers.key(), state);
+            ended(context, answers.key(), state);
         } else {
-            defer(turn, answers.key(), transaction.deferrable(turn.image(), turn.nowMs()));
+            defer(context, answers.key(), transaction.deferrable(context.image(), context.nowMs()));
         }
     }
 
     /** Completes the transaction without these shards, so that a lost shard does not block the transactional id. */
-    private void defer(TransactionTurn turn, String id, List<Participant> shards) {
+    private void defer(TransactionTurn context, String id, List<Participant> shards) {
         if (shards.isEmpty()) {
             return;
         }
@@ -223,25 +224,25 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         TransactionEnd end = outcome(id);
         List<DeferredMarker> markers = new ArrayList<>(state.deferred());
         shards.forEach(shard -> markers.add(new DeferredMarker(shard.id(), end)));
-        turn.answer(effects.deferred(), new Effects.Order(id, end, shards));
-        ended(turn, id, state.withDeferred(markers));
+        context.answer(effects.deferred(), new Effects.Order(id, end, shards));
+        ended(context, id, state.withDeferred(markers));
     }
 
-    private void removeDelivered(TransactionTurn turn, ParticipantsAnswered answers) {
+    private void removeDelivered(TransactionTurn context, ParticipantsAnswered answers) {
         states.get(answers.key()).filter(state -> !state.deferred().isEmpty()).ifPresent(state -> {
             List<DeferredMarker> markers = new ArrayList<>(state.deferred());
             if (markers.removeIf(marker -> marker.end().stamp() == answers.stamp()
                     && answers.ended().contains(Participant.shard(marker.shardId())))) {
-                turn.write(answers.key(), state.withDeferred(markers));
+                context.write(answers.key(), state.withDeferred(markers));
             }
         });
     }
 
-    private void ended(TransactionTurn turn, String id, TransactionState state) {
-        turn.write(id, state.ended(turn.nowMs()));
+    private void ended(TransactionTurn context, String id, TransactionState state) {
+        context.write(id, state.ended(context.nowMs()));
         OpenTransaction over = open.remove(id);
         if (over != null) {
-            over.takeWaiting().forEach(request -> request.decide(turn));
+            over.takeWaiting().forEach(request -> request.decide(context));
         }
     }
 

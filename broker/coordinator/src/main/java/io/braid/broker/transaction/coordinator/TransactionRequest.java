@@ -5,5 +5,5 @@ import io.braid.broker.coordinator.CoordinatorRequest;
 /** An operation on one transactional id: a request from a client or participant, or the result of a side effect. */
 interface TransactionRequest extends CoordinatorRequest {
     /** Processes the request. Called again later if the request calls {@link TransactionTurn#awaitEnd}. */
-    void decide(TransactionTurn turn);
+    void decide(TransactionTurn context);
 }

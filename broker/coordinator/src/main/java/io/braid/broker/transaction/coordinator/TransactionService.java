@@ -82,11 +82,11 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     public TransactionService(Node node) {
         this.node = node;
         MetadataSource metadata = node.metadata();
-        LocalParticipants here = new LocalParticipants(node.held(), node.offsets());
+        LocalParticipants local = new LocalParticipants(node.held(), node.offsets());
         TransactionConfig config = config(node.values());
         Effects effects = new ShellEffects();
         TransactionRecordFormat format = new TransactionRecordFormat();
-        messages = new ParticipantMessages(node.nodeId(), metadata::image, here, node.peers());
+        messages = new ParticipantMessages(node.nodeId(), metadata::image, local, node.peers());
         partitions = new CoordinatorPartitions<>(TOPIC, node.timer(), node.nodeId(), metadata::image, (topic, p) -> {
             Stamps stamps = new Stamps(metadata.image().shardOf(topic, p), node.nodeId());
             return new CoordinatorPartition<>(
@@ -108,8 +108,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
                         node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
                         node.pools()));
         coordinator = new TransactionCoordinator(
-                partitions, topic, new OpenPartitions(node.nodeId(), metadata::image, here, node.peers()));
-        peerHandler = new PeerHandler(metadata::image, here, this::joinHere);
+                partitions, topic, new OpenPartitions(node.nodeId(), metadata::image, local, node.peers()));
+        peerHandler = new PeerHandler(metadata::image, local, this::joinHere);
     }
 
     /** Executes the side effects that cores request. */

@@ -110,7 +110,7 @@ record TransactionState(
     }
 
     /** Adds participants, which starts a transaction if none is open. */
-    TransactionState with(Collection<Participant> more, boolean epochEach, long nowMs) {
+    TransactionState with(Collection<Participant> more, boolean bumpEpoch, long nowMs) {
         boolean open = status == TransactionStatus.ONGOING;
         return new TransactionState(
                 producerId,
@@ -123,7 +123,7 @@ record TransactionState(
                 participants.with(more),
                 nowMs,
                 open ? startedMs : nowMs,
-                open ? epochs : epochEach,
+                open ? epochs : bumpEpoch,
                 deferred);
     }
 
@@ -134,7 +134,7 @@ record TransactionState(
      * @param next the next producer id, or -1
      */
     TransactionState ending(
-            boolean commit, short newEpoch, short formerEpoch, long next, boolean epochEach, long nowMs) {
+            boolean commit, short newEpoch, short formerEpoch, long next, boolean bumpEpoch, long nowMs) {
         return new TransactionState(
                 producerId,
                 previousProducerId,
@@ -146,7 +146,7 @@ record TransactionState(
                 participants,
                 nowMs,
                 startedMs,
-                epochEach,
+                bumpEpoch,
                 deferred);
     }
 

@@ -149,9 +149,9 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("a", "orders"));
         int records = h.log.size();
 
-        ConsumerGroupHeartbeatResponseData again = h.heartbeat(beat("a", 2));
+        ConsumerGroupHeartbeatResponseData retry = h.heartbeat(beat("a", 2));
 
-        assertNull(again.assignment());
+        assertNull(retry.assignment());
         assertEquals(records, h.log.size());
     }
 
@@ -190,10 +190,10 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("b", "orders"));
         h.heartbeat(beat("a", 2)); // must revoke
 
-        ConsumerGroupHeartbeatResponseData again = h.heartbeat(join("a", "orders"));
+        ConsumerGroupHeartbeatResponseData retry = h.heartbeat(join("a", "orders"));
 
-        assertEquals(3, again.memberEpoch(), "rejoining releases the member's partitions");
-        assertEquals("0-2", given(again).get(orders).toString());
+        assertEquals(3, retry.memberEpoch(), "rejoining releases the member's partitions");
+        assertEquals("0-2", given(retry).get(orders).toString());
         assertEquals(3, h.group().epoch());
     }
 
@@ -285,9 +285,9 @@ class ConsumerGroupRulesTest {
         assertEquals(h.group().epoch(), h.group().assignmentEpoch());
         assertEquals(h.nowMs, h.group().emptySinceMs());
         h.restart();
-        h.call((turn, reply) -> {
-            h.group().remove(turn);
-            turn.answer(reply, "removed");
+        h.call((context, reply) -> {
+            h.group().remove(context);
+            context.answer(reply, "removed");
         });
         assertNull(h.groupOrNull());
         h.restart();
@@ -371,9 +371,9 @@ class ConsumerGroupRulesTest {
         assertEquals(4, grown.memberEpoch());
         assertEquals("0-3", given(grown).get(later).toString());
         h.deleteTopic("later");
-        ConsumerGroupHeartbeatResponseData gone = h.heartbeat(beat("a", 4));
-        assertEquals(List.of(orders), List.copyOf(given(gone).topics()));
-        assertEquals(5, h.heartbeat(owns("a", 4, given(gone))).memberEpoch());
+        ConsumerGroupHeartbeatResponseData removed = h.heartbeat(beat("a", 4));
+        assertEquals(List.of(orders), List.copyOf(given(removed).topics()));
+        assertEquals(5, h.heartbeat(owns("a", 4, given(removed))).memberEpoch());
     }
 
     @Test
@@ -587,7 +587,7 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("b", "orders"));
 
         DescribedGroup described =
-                h.call((turn, reply) -> turn.answer(reply, h.protocol.describe(turn, GroupHarness.GROUP)));
+                h.call((context, reply) -> context.answer(reply, h.protocol.describe(context, GroupHarness.GROUP)));
 
         assertEquals("Reconciling", described.groupState());
         assertEquals(3, described.groupEpoch());

@@ -34,7 +34,7 @@ class ConsumerRecordTest {
     private static final String SET_BYTES = "01" + "0000000000000001" + "0000000000000002" + "02" + "0003" + "a90201";
 
     static Stream<Arguments> records() {
-        MemberSubscription said =
+        MemberSubscription subscription =
                 new MemberSubscription("i", "r", "c", "/h", 300, List.of("a", "b"), "x.*", "range", Optional.empty());
         MemberSubscription classic = new MemberSubscription(
                 "",
@@ -52,7 +52,7 @@ class ConsumerRecordTest {
                         "",
                         "ac02" + "ffffffffffffffff" + "0000000000000010" + "00"),
                 Arguments.of(
-                        new Subscribed("g", "m", said),
+                        new Subscribed("g", "m", subscription),
                         "016d",
                         "0169" + "0172" + "0163" + "022f68" + "ac02" + "0201610162" + "03782e2a" + "0572616e6765" + "00"
                                 + "00"),

@@ -87,14 +87,14 @@ public final class GroupHarness {
     }
 
     public ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request, short version) {
-        return call((turn, reply) ->
-                protocol.heartbeat(turn, request, new RequestInfo("client", "/127.0.0.1", version), reply));
+        return call((context, reply) ->
+                protocol.heartbeat(context, request, new RequestInfo("client", "/127.0.0.1", version), reply));
     }
 
     /** Sends a heartbeat from a client with restricted topic access. */
     ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request, TopicAccess access) {
         RequestInfo from = new RequestInfo("client", "/127.0.0.1", (short) 1, access);
-        return call((turn, reply) -> protocol.heartbeat(turn, request, from, reply));
+        return call((context, reply) -> protocol.heartbeat(context, request, from, reply));
     }
 
     /** Processes a request, appends its records, runs computations unless deferred, and returns the response. */
@@ -137,8 +137,8 @@ public final class GroupHarness {
             }
 
             @Override
-            public void decide(Turn turn) {
-                request.accept(turn, reply);
+            public void decide(Turn context) {
+                request.accept(context, reply);
             }
         });
     }

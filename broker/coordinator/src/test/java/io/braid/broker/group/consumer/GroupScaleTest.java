@@ -58,10 +58,10 @@ class GroupScaleTest {
         for (int round = 0; round < 3; round++) {
             for (Member member : java.util.List.copyOf(h.group().members())) {
                 PartitionSet had = member.assigned();
-                ConsumerGroupHeartbeatResponseData told = h.heartbeat(owns(member.memberId(), member.epoch(), had));
-                PartitionSet given = given(told);
+                ConsumerGroupHeartbeatResponseData targets = h.heartbeat(owns(member.memberId(), member.epoch(), had));
+                PartitionSet given = given(targets);
                 if (given != null) {
-                    h.heartbeat(owns(member.memberId(), told.memberEpoch(), given));
+                    h.heartbeat(owns(member.memberId(), targets.memberEpoch(), given));
                 }
             }
         }

@@ -138,8 +138,8 @@ class RandomTransactionsTest {
                     order.transactionalId(), order.end().stamp(), reached, lost));
         }
         if (!late.isEmpty() && random.nextInt(3) == 0) {
-            Effects.Order again = late.get(random.nextInt(late.size()));
-            again.to().forEach(one -> take(one, again.end()));
+            Effects.Order retry = late.get(random.nextInt(late.size()));
+            retry.to().forEach(one -> take(one, retry.end()));
         }
     }
 
