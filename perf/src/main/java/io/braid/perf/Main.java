@@ -1,8 +1,6 @@
 package io.braid.perf;
 
-import io.braid.perf.account.AccountCommand;
 import io.braid.perf.compare.CompareCommand;
-import io.braid.perf.fill.FillCommand;
 import io.braid.perf.groups.GroupLoadCommand;
 import io.braid.perf.load.CatchUpCommand;
 import io.braid.perf.load.ConnectionsCommand;
@@ -15,9 +13,11 @@ import io.braid.perf.load.ReadBacklogCommand;
 import io.braid.perf.load.SoakCommand;
 import io.braid.perf.load.SpreadCommand;
 import io.braid.perf.load.TenantsCommand;
+import io.braid.perf.profile.AccountCommand;
 import io.braid.perf.profile.ProfileCommand;
 import io.braid.perf.report.ReportCommand;
 import io.braid.perf.routing.RoutingCommand;
+import io.braid.perf.scaling.FillCommand;
 import io.braid.perf.scaling.PartitionsCommand;
 import io.braid.perf.transactions.TransactionLoadCommand;
 import io.braid.perf.view.ViewsCommand;
@@ -27,9 +27,6 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The entry point of {@code braid perf}, with one subcommand per tool. */
 @Command(
@@ -59,10 +56,7 @@ import picocli.CommandLine.Spec;
             RoutingCommand.class,
             ViewsCommand.class
         })
-public final class Main implements Runnable {
-
-    @Spec
-    private CommandSpec spec;
+public final class Main {
 
     private Main() {}
 
@@ -100,10 +94,5 @@ public final class Main implements Runnable {
         return e instanceof TimeoutException
                 || e instanceof KafkaException
                 || (e instanceof ExecutionException && e.getCause() instanceof KafkaException);
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand");
     }
 }

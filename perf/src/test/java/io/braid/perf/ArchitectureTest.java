@@ -22,11 +22,7 @@ class ArchitectureTest {
             .resideInAPackage("io.braid.perf..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.braid..")
-                    .and(resideOutsideOfPackages(
-                            "io.braid.perf..",
-                            "io.braid.client..",
-                            "io.braid.protocol.json..",
-                            "io.braid.protocol.text..")));
+                    .and(resideOutsideOfPackages("io.braid.perf..", "io.braid.client..", "io.braid.protocol.text..")));
 
     @ArchTest
     static final ArchRule toolsDoNotDependOnEachOther = SlicesRuleDefinition.slices()

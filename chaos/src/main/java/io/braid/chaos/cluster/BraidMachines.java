@@ -1,7 +1,7 @@
 package io.braid.chaos.cluster;
 
+import io.braid.perf.measure.Commands;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Commands;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.braid.chaos.cluster;
 
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.nodes.Commands;
+import io.braid.perf.measure.Commands;
 import io.braid.perf.nodes.NodeCluster;
 import java.io.IOException;
 import java.time.Duration;

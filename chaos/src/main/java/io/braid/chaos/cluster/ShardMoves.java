@@ -1,6 +1,6 @@
 package io.braid.chaos.cluster;
 
-import io.braid.perf.nodes.Commands;
+import io.braid.perf.measure.Commands;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.braid.chaos.history;
 
-import io.braid.perf.measure.JsonLine;
+import io.braid.perf.measure.ResultLine;
 import io.braid.protocol.json.Json;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class HistoryFormat {
      * @throws IllegalArgumentException if it is no line of a history
      */
     public static Op parse(String text) {
-        Map<String, Object> m = JsonLine.parse(text);
+        Map<String, Object> m = ResultLine.parse(text);
         String f = string(m, "f");
         long at = number(m, "t");
         return switch (f) {

@@ -2,7 +2,7 @@ package io.braid.chaos.plan;
 
 import io.braid.chaos.cluster.Links;
 import io.braid.chaos.cluster.Machines;
-import io.braid.perf.nodes.Commands;
+import io.braid.perf.measure.Commands;
 import io.braid.perf.nodes.Directories;
 import java.io.IOException;
 import java.nio.file.Files;

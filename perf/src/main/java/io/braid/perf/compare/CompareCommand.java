@@ -1,5 +1,6 @@
 package io.braid.perf.compare;
 
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.nodes.BraidNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,13 +12,10 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code braid perf compare}: runs all workloads on both brokers and writes a report. {@code perf/compare.sh} downloads
@@ -25,12 +23,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "compare",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Benchmark Braid and Apache Kafka in turn on this machine. Appends result lines to"
                 + " OUT/raw.jsonl, skipping workloads that it already contains, and writes a report. Requires"
                 + " an idle machine.")
-public final class CompareCommand implements Callable<Integer> {
+public final class CompareCommand extends PerfCommand {
 
     @Option(
             names = "--kafka-home",
@@ -81,9 +77,6 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--page", paramLabel = "FILE", description = "Also write the report to this file.")
     private Optional<Path> page = Optional.empty();
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Session> sessions = new Workloads(tiny ? Extent.TINY : quick ? Extent.QUICK : Extent.FULL).sessions();
@@ -100,7 +93,7 @@ public final class CompareCommand implements Callable<Integer> {
         if (!raw.machineKnown()) {
             raw.add(List.of(MachineFacts.line(root, Files.createTempDirectory("braid-compare-"))));
         }
-        PrintWriter progress = spec.commandLine().getErr();
+        PrintWriter progress = err();
         Tool tool = new Tool(braid, clientHeap, progress);
         Comparer.Setup setup = new Comparer.Setup(
                 braid,
@@ -119,9 +112,7 @@ public final class CompareCommand implements Callable<Integer> {
                 new java.util.ArrayList<>(List.of("report", raw.toString(), "--out", directory.toString()));
         page.ifPresent(file -> arguments.addAll(List.of("--page", file.toString())));
         Tool.Outcome outcome = tool.run(arguments);
-        spec.commandLine()
-                .getOut()
-                .println(outcome.problem().isEmpty() ? directory.resolve("README.md") : outcome.problem());
+        out().println(outcome.problem().isEmpty() ? directory.resolve("README.md") : outcome.problem());
         return outcome.problem().isEmpty();
     }
 
@@ -144,9 +135,7 @@ public final class CompareCommand implements Callable<Integer> {
     private void print(List<Session> sessions) {
         for (Session session : sessions) {
             for (Workload workload : session.workloads()) {
-                spec.commandLine()
-                        .getOut()
-                        .printf(
+                out().printf(
                                 "%-24s %-12s %d  %s%n",
                                 workload.name(),
                                 String.join(",", workload.brokers()),
@@ -154,6 +143,6 @@ public final class CompareCommand implements Callable<Integer> {
                                 workload.command());
             }
         }
-        spec.commandLine().getOut().flush();
+        out().flush();
     }
 }

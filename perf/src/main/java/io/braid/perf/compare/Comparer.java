@@ -89,12 +89,14 @@ final class Comparer {
         Path directory = Files.createTempDirectory("braid-compare-");
         Optional<TlsFiles> tls = session.tls() ? Optional.of(TlsFiles.make(directory)) : Optional.empty();
         LocalCluster nodes = cluster(
-                session, broker, directory, tls.map(TlsFiles::nodeSettings).orElse(Map.of()));
+                        session,
+                        broker,
+                        directory,
+                        tls.map(TlsFiles::nodeSettings).orElse(Map.of()))
+                .killOnExit();
         List<String> access = tls.map(
                         files -> List.of("--command-config", files.client().toString()))
                 .orElse(List.of());
-        Thread hook = new Thread(nodes::close);
-        Runtime.getRuntime().addShutdownHook(hook);
         int failed = 0;
         try (nodes) {
             start(session, nodes, broker, round);
@@ -107,7 +109,6 @@ final class Comparer {
                 failed += one(workload, broker, round, nodes.pids(), arguments);
             }
         } finally {
-            Runtime.getRuntime().removeShutdownHook(hook);
             Directories.remove(directory);
         }
         return failed;

@@ -1,7 +1,7 @@
 package io.braid.perf.compare;
 
+import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

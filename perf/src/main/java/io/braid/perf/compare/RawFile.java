@@ -1,6 +1,5 @@
 package io.braid.perf.compare;
 
-import io.braid.perf.measure.JsonLine;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +35,7 @@ final class RawFile {
             Files.writeString(file, text.substring(0, whole));
         }
         for (String line : (Iterable<String>) text.substring(0, whole).lines()::iterator) {
-            Map<String, Object> members = JsonLine.parse(line);
+            Map<String, Object> members = ResultLine.parse(line);
             if (DONE.equals(members.get("workload"))) {
                 done.add(key(members.get("case"), members.get("broker"), ((Number) members.get("round")).intValue()));
             }

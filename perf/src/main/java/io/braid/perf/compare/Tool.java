@@ -1,6 +1,6 @@
 package io.braid.perf.compare;
 
-import io.braid.perf.measure.JsonLine;
+import io.braid.perf.measure.ResultLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -65,7 +65,7 @@ final class Tool {
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
                 for (String line = out.readLine(); line != null; line = out.readLine()) {
                     if (line.startsWith("{")) {
-                        lines.add(JsonLine.parse(line));
+                        lines.add(ResultLine.parse(line));
                     }
                 }
             }

@@ -2,13 +2,14 @@ package io.braid.perf.groups;
 
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -17,17 +18,13 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf groups commits}: measures offset commit throughput and latency. */
 @Command(
         name = "commits",
-        mixinStandardHelpOptions = true,
         description = "Commit offsets in many groups concurrently and report throughput and latency percentiles.")
-final class CommitsCommand implements Callable<Integer> {
+final class CommitsCommand extends PerfCommand {
 
     @Mixin
     private BrokerOptions options;
@@ -57,18 +54,14 @@ final class CommitsCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "20", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
-        if (groups < 1 || partitions < 1 || rate < 0 || warmUpSeconds < 0 || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
-        }
+        require(
+                groups >= 1 && partitions >= 1 && rate >= 0 && warmUpSeconds >= 0 && seconds >= 1,
+                "numeric options must be positive");
         String run = Long.toString(System.nanoTime(), 36);
         String topic = "commits-" + run;
-        Properties client = new Properties();
-        client.putAll(options.brokers().forKafka());
+        Map<String, Object> client = options.brokers().forKafka();
         client.put("enable.auto.commit", "false");
         LatencyRecorder took = new LatencyRecorder();
         try (Admin admin = Admin.create(client)) {
@@ -90,13 +83,13 @@ final class CommitsCommand implements Callable<Integer> {
                     .put("cpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds())
                     .put("failed", failed);
             took.putInto(line, "");
-            line.print(spec.commandLine().getOut());
+            print(line);
             return failed == 0 && commits > 0 ? 0 : 1;
         }
     }
 
     /** Runs the groups and returns the number of failed commits. */
-    private long commit(Properties client, String run, String topic, LatencyRecorder took) throws Exception {
+    private long commit(Map<String, Object> client, String run, String topic, LatencyRecorder took) throws Exception {
         long nowNs = System.nanoTime();
         long countFromNs = nowNs + TimeUnit.SECONDS.toNanos(warmUpSeconds);
         Committer.Times times = new Committer.Times(
@@ -107,8 +100,7 @@ final class CommitsCommand implements Callable<Integer> {
         try {
             List<Future<Long>> running = new ArrayList<>();
             for (int i = 0; i < groups; i++) {
-                Properties member = new Properties();
-                member.putAll(client);
+                Map<String, Object> member = new HashMap<>(client);
                 member.put("group.id", "commits-" + run + "-" + i);
                 running.add(threads.submit(new Committer(member, topic, partitions, times, took)));
             }

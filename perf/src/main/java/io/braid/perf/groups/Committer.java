@@ -4,7 +4,6 @@ import io.braid.perf.measure.LatencyRecorder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -26,7 +25,7 @@ final class Committer implements Callable<Long> {
      */
     record Times(long countFromNs, long endNs, long intervalNs) {}
 
-    private final Properties client;
+    private final Map<String, Object> client;
     private final String topic;
     private final int partitions;
     private final Times times;
@@ -38,7 +37,7 @@ final class Committer implements Callable<Long> {
      * @param client the consumer configuration, including the group id
      * @param took receives the latency of each commit after the warm-up
      */
-    Committer(Properties client, String topic, int partitions, Times times, LatencyRecorder took) {
+    Committer(Map<String, Object> client, String topic, int partitions, Times times, LatencyRecorder took) {
         this.client = client;
         this.topic = topic;
         this.partitions = partitions;

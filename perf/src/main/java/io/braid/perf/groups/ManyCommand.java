@@ -2,38 +2,33 @@ package io.braid.perf.groups;
 
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf groups many}: measures the cost of many groups and their heartbeats. */
 @Command(
         name = "many",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Form many single-member KIP-848 groups on one broker, then send their heartbeats in turn."
                 + " Uses raw requests over one connection, with 16 in flight.")
-final class ManyCommand implements Callable<Integer> {
+final class ManyCommand extends PerfCommand {
 
     @Mixin
     private BrokerOptions options;
 
-    @Option(names = "--groups", defaultValue = "1000", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--groups", defaultValue = "1000", description = "Number of groups (default: ${DEFAULT-VALUE}).")
     private int groups;
 
     @Option(
@@ -42,23 +37,23 @@ final class ManyCommand implements Callable<Integer> {
             description = "Partitions of the subscribed topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "3",
+            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(names = "--seconds", defaultValue = "10", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
-        if (groups < 1 || partitions < 1 || seconds < 1 || warmUpSeconds < 0) {
-            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
-        }
+        require(
+                groups >= 1 && partitions >= 1 && seconds >= 1 && warmUpSeconds >= 0,
+                "numeric options must be positive");
         String run = "many-" + Long.toString(System.nanoTime(), 36);
-        Properties client = new Properties();
-        client.putAll(options.brokers().forKafka());
+        Map<String, Object> client = options.brokers().forKafka();
         try (Admin admin = Admin.create(client)) {
             ResultLine line =
                     options.line("groups-many", admin).put("groups", groups).put("partitions", partitions);
@@ -73,7 +68,7 @@ final class ManyCommand implements Callable<Integer> {
                 measure(load, line);
             }
             admin.deleteTopics(List.of(run)).all().get(60, TimeUnit.SECONDS);
-            line.print(spec.commandLine().getOut());
+            print(line);
         }
         return 0;
     }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -27,7 +26,7 @@ final class MeasuredMember implements ConsumerRebalanceListener {
     private volatile RuntimeException failure;
 
     /** Starts the member's thread, which joins the group. */
-    MeasuredMember(int number, Properties client, String topic, ShareTable shares) {
+    MeasuredMember(int number, Map<String, Object> client, String topic, ShareTable shares) {
         this.number = number;
         this.shares = shares;
         this.consumer = new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -1,34 +1,29 @@
 package io.braid.perf.groups;
 
 import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf groups rebalance}: measures rebalance time. */
 @Command(
         name = "rebalance",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure rebalance time when all members join, when one more joins, and when one leaves. Also"
                 + " reports broker CPU while the group is stable.")
-final class RebalanceCommand implements Callable<Integer> {
+final class RebalanceCommand extends PerfCommand {
     private static final long LIMIT_MS = 180_000;
 
     @Mixin
@@ -56,22 +51,15 @@ final class RebalanceCommand implements Callable<Integer> {
             description = "Time to observe the stable group (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
-        if (members < 1 || partitions <= members || seconds < 1) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--members and --seconds must be at least 1, and --partitions must exceed --members");
-        }
-        if (Stream.of("consumer", "classic").noneMatch(protocol::equals)) {
-            throw new ParameterException(spec.commandLine(), "--protocol must be consumer or classic");
-        }
+        require(
+                members >= 1 && partitions > members && seconds >= 1,
+                "--members and --seconds must be at least 1, and --partitions must exceed --members");
+        require(Stream.of("consumer", "classic").anyMatch(protocol::equals), "--protocol must be consumer or classic");
         String run = "rebalance-" + Long.toString(System.nanoTime(), 36);
         List<MeasuredMember> group = new ArrayList<>();
-        Properties client = client(run);
+        Map<String, Object> client = client(run);
         try (Admin admin = Admin.create(client)) {
             ResultLine line = options.line("groups-rebalance", admin)
                     .put("members", members)
@@ -88,14 +76,13 @@ final class RebalanceCommand implements Callable<Integer> {
                 }
             }
             admin.deleteTopics(List.of(run)).all().get(60, TimeUnit.SECONDS);
-            line.print(spec.commandLine().getOut());
+            print(line);
         }
         return 0;
     }
 
-    private Properties client(String group) {
-        Properties client = new Properties();
-        client.putAll(options.brokers().forKafka());
+    private Map<String, Object> client(String group) {
+        Map<String, Object> client = options.brokers().forKafka();
         client.put("group.id", group);
         client.put("group.protocol", protocol);
         client.put("enable.auto.commit", "false");
@@ -103,7 +90,7 @@ final class RebalanceCommand implements Callable<Integer> {
         return client;
     }
 
-    private void measure(List<MeasuredMember> group, Properties client, String topic, ResultLine line)
+    private void measure(List<MeasuredMember> group, Map<String, Object> client, String topic, ResultLine line)
             throws InterruptedException, IOException {
         ShareTable shares = new ShareTable(partitions);
         long startedNs = System.nanoTime();

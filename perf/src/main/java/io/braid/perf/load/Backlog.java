@@ -1,13 +1,14 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ProgressLines;
+import io.braid.perf.measure.SendFailures;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.KafkaException;
 
 /** Writes the records that a consumer workload reads. Stateless; blocks. */
 final class Backlog {
@@ -34,8 +35,6 @@ final class Backlog {
                 producer.flush();
             });
         }
-        if (failures.count() > 0) {
-            throw new KafkaException("cannot fill the topic: " + failures.count() + " records failed");
-        }
+        failures.throwIfAny("cannot fill the topic: " + failures.count() + " records failed");
     }
 }

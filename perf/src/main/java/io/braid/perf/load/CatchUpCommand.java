@@ -1,11 +1,14 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PageCache;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,15 +16,11 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf catch-up}: measures a consumer that reads from disk, and its effect on a producer. */
 @Command(
         name = "catch-up",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure a consumer that reads from disk, and its effect on a producer. Fills topics and"
                     + " evicts the brokers' files from the page cache. A producer then sends at a fixed --rate"
@@ -53,15 +52,11 @@ public final class CatchUpCommand extends LoadCommand {
     private Path data;
 
     @Override
-    void validate(CommandSpec command) {
+    void validate() {
         load().rateOtherwise(DEFAULT_RATE);
-        options.validate(command);
-        if (gb * GB < load().size()) {
-            throw new ParameterException(command.commandLine(), "--gb must be at least one record");
-        }
-        if (!Files.isDirectory(data)) {
-            throw new ParameterException(command.commandLine(), "--data " + data + " is not a directory");
-        }
+        options.validate(spec);
+        require(gb * GB >= load().size(), "--gb must be at least one record");
+        require(Files.isDirectory(data), "--data " + data + " is not a directory");
     }
 
     @Override
@@ -75,7 +70,7 @@ public final class CatchUpCommand extends LoadCommand {
                     load().size(),
                     records,
                     sent -> progress(old, "fill", sent));
-            say("evicting files from the page cache");
+            log("evicting files from the page cache");
             PageCache.evict(data);
             return measure(line(session, topics, rep), topics, old, records);
         } finally {
@@ -91,10 +86,10 @@ public final class CatchUpCommand extends LoadCommand {
             Feed feed = Feed.even(producer, live, load().size(), failures);
             feed.learnTopics();
             SteadyFeed steady = new SteadyFeed(feed, load().rate());
-            say("alone");
+            log("alone");
             steady.during(load().warmUpSeconds());
             Times alone = steady.during(load().seconds());
-            say("with a consumer reading from disk");
+            log("with a consumer reading from disk");
             long missedBefore = PageCache.missedBytes(load().pids());
             UsageWindow window = UsageWindow.start(load().pids());
             CompletableFuture<String> read = reader.ask();

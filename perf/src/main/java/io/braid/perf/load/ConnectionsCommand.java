@@ -1,24 +1,23 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf connections}: measures the effect of a connection storm on a producer. */
 @Command(
         name = "connections",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure the effect of a connection storm on a producer. The producer sends at a fixed --rate"
                     + " (default: 1000 per second) while another process opens many connections concurrently, with"
@@ -40,12 +39,10 @@ public final class ConnectionsCommand extends LoadCommand {
     private int connections;
 
     @Override
-    void validate(CommandSpec command) {
+    void validate() {
         load().rateOtherwise(DEFAULT_RATE);
-        options.validate(command);
-        if (connections < 1) {
-            throw new ParameterException(command.commandLine(), "--connections must be at least 1");
-        }
+        options.validate(spec);
+        require(connections >= 1, "--connections must be at least 1");
     }
 
     @Override
@@ -59,10 +56,10 @@ public final class ConnectionsCommand extends LoadCommand {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
             feed.learnTopics();
             SteadyFeed steady = new SteadyFeed(feed, load().rate());
-            say("before");
+            log("before");
             steady.during(load().warmUpSeconds());
             Times alone = steady.during(load().seconds());
-            say("opens " + connections + " connections");
+            log("opens " + connections + " connections");
             UsageWindow window = UsageWindow.start(load().pids());
             CompletableFuture<String> opened = opener.ask();
             Times beside = steady.until(opened::isDone);

@@ -3,6 +3,7 @@ package io.braid.perf.load;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
@@ -11,15 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf consume}: measures consumer throughput. */
 @Command(
         name = "consume",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure consumer throughput. Fills topics with kafka-clients, then reads them from the"
                     + " beginning with one --client consumer: once to warm up (unless --warm-up is 0) and --reps"
@@ -45,11 +42,9 @@ public final class ConsumeLoadCommand extends LoadCommand {
     private Map<String, String> consumerSettings = new LinkedHashMap<>();
 
     @Override
-    void validate(CommandSpec command) {
-        options.validate(command);
-        if (gb * GB < load().size()) {
-            throw new ParameterException(command.commandLine(), "--gb must be at least one record");
-        }
+    void validate() {
+        options.validate(spec);
+        require(gb * GB >= load().size(), "--gb must be at least one record");
     }
 
     /** All repetitions read the same topics. */
@@ -94,7 +89,7 @@ public final class ConsumeLoadCommand extends LoadCommand {
                 print(line);
             }
             if (!problem.isEmpty()) {
-                say("WRONG: " + problem);
+                log("WRONG: " + problem);
             }
             return problem.isEmpty();
         }

@@ -1,14 +1,18 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,9 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * {@code braid perf end-to-end}: measures the latency from a record's scheduled send time to its arrival at a consumer
@@ -31,8 +33,6 @@ import picocli.CommandLine.ParameterException;
  */
 @Command(
         name = "end-to-end",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure end-to-end latency. One producer sends at a fixed --rate (default: 1000 per second)."
                     + " Latency is measured from each record's scheduled send time, so a stall affects every record"
@@ -65,12 +65,10 @@ public final class EndToEndCommand extends LoadCommand {
     private int consumers;
 
     @Override
-    void validate(CommandSpec command) {
+    void validate() {
         load().rateOtherwise(DEFAULT_RATE);
-        options.validate(command);
-        if (consumers < 1 || consumers > MAX_CONSUMERS) {
-            throw new ParameterException(command.commandLine(), "--consumers must be between 1 and " + MAX_CONSUMERS);
-        }
+        options.validate(spec);
+        require(consumers >= 1 && consumers <= MAX_CONSUMERS, "--consumers must be between 1 and " + MAX_CONSUMERS);
     }
 
     @Override
@@ -112,7 +110,7 @@ public final class EndToEndCommand extends LoadCommand {
             line.put("good", problem.isEmpty());
             if (!problem.isEmpty()) {
                 line.put("problem", problem);
-                say("WRONG: " + problem);
+                log("WRONG: " + problem);
             }
             line.put("latencyFrom", "due");
             toConsumer.putInto(line, "");
@@ -155,7 +153,7 @@ public final class EndToEndCommand extends LoadCommand {
             thread.setDaemon(true);
             thread.start();
             if (!ready.await(READY_SECONDS, TimeUnit.SECONDS) && !done.isDone()) {
-                say("the consumer received no records for " + READY_SECONDS + " s");
+                log("the consumer received no records for " + READY_SECONDS + " s");
             }
         }
 

@@ -1,7 +1,10 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

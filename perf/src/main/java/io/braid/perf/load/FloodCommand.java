@@ -1,25 +1,25 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadOptions;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.SendFailures;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The child process of {@code braid perf tenants}. It starts producing on the first request and responds to each
  * request with the number of acknowledged records.
  */
 @Command(name = FloodCommand.NAME, hidden = true, description = "Produce at full speed for braid perf tenants.")
-public final class FloodCommand implements Callable<Integer> {
+public final class FloodCommand extends PerfCommand {
     static final String NAME = "flood";
 
     @Mixin
@@ -30,9 +30,6 @@ public final class FloodCommand implements Callable<Integer> {
 
     @Option(names = "--client-id", required = true)
     private String clientId;
-
-    @Spec
-    private CommandSpec spec;
 
     /** Returns the arguments for a run on existing topics. */
     static List<String> options(LoadOptions load, ProducerOptions producer, LoadTopics topics, String clientId) {
@@ -45,7 +42,7 @@ public final class FloodCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         LoadTopics topics = load.named();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         LoadProducer producer = load.client().producer(options.settings(load).withClientId(clientId));
         Feed.even(producer, topics, load.size(), new SendFailures()).learnTopics();
         ClientProcess.ready(out);

@@ -1,6 +1,7 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.ConsumerSettings;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadOptions;
@@ -8,40 +9,35 @@ import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.NodeProcessFigures;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ProgressLines;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Times;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * The base class of the produce and consume workloads. For each partition count and repetition, it creates topics,
  * measures and prints a result line. Exits with 1 if a measurement fails.
  */
-abstract class LoadCommand implements Callable<Integer> {
+abstract class LoadCommand extends PerfCommand {
     private static final double MB = 1e6;
 
     @Mixin
     private LoadOptions load;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public final Integer call() throws Exception {
         load.validate(spec);
-        validate(spec);
+        validate();
         boolean good = true;
         try (LoadSession session = new LoadSession(load, spec.name())) {
             for (int rep = 1; rep <= timesOfMeasure(); rep++) {
@@ -59,7 +55,7 @@ abstract class LoadCommand implements Callable<Integer> {
     }
 
     /** Validates the subclass's options; throws ParameterException. */
-    abstract void validate(CommandSpec command);
+    abstract void validate();
 
     /**
      * Runs one measurement and prints its result lines. The topics contain only readiness probe records.
@@ -137,18 +133,5 @@ abstract class LoadCommand implements Callable<Integer> {
     /** Adds the resource usage of the broker processes, if their pids are known. */
     final void putBrokers(ResultLine line) throws IOException {
         line.putAll(NodeProcessFigures.processes(load.pids()));
-    }
-
-    final void print(ResultLine line) {
-        line.print(spec.commandLine().getOut());
-    }
-
-    final void say(String text) {
-        err().println(spec.name() + ": " + text);
-        err().flush();
-    }
-
-    private PrintWriter err() {
-        return spec.commandLine().getErr();
     }
 }

@@ -6,7 +6,7 @@ import io.braid.client.network.BrokerLinks;
 import io.braid.client.network.EventLoops;
 import io.braid.client.routing.BrokerNode;
 import io.braid.perf.measure.BrokerOptions;
-import io.braid.perf.measure.JsonLine;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -19,23 +19,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The child process of {@code braid perf connections}. It opens the connections on the first request. */
 @Command(
         name = OpenConnectionsCommand.NAME,
         hidden = true,
         description = "Open connections for braid perf connections.")
-public final class OpenConnectionsCommand implements Callable<Integer> {
+public final class OpenConnectionsCommand extends PerfCommand {
     static final String NAME = "open-connections";
 
     private static final int TRIED = 200;
@@ -47,12 +44,9 @@ public final class OpenConnectionsCommand implements Callable<Integer> {
     @Option(names = "--connections", required = true)
     private int connections;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         ClientConfig.Builder client = ClientConfig.builder(options.brokers().bootstrap())
                 .clientId("braid-perf-connections")
                 .connectTimeout(LIMIT);
@@ -87,7 +81,7 @@ public final class OpenConnectionsCommand implements Callable<Integer> {
         if (!line.startsWith("{")) {
             throw new IOException("the background process could not open all connections");
         }
-        Map<String, Object> members = new HashMap<>(JsonLine.parse(line));
+        Map<String, Object> members = new HashMap<>(ResultLine.parse(line));
         members.keySet().removeAll(List.of("workload", "at"));
         return members;
     }

@@ -1,20 +1,20 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code braid perf produce}: measures one producer at full speed or at a fixed rate. */
 @Command(
         name = "produce",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure one producer that sends records without keys, at full speed or at a fixed --rate.",
             "Prints a JSON line with throughput, broker and client CPU, and latency. Latency is measured"
@@ -26,8 +26,8 @@ public final class ProduceLoadCommand extends LoadCommand {
     private ProducerOptions options;
 
     @Override
-    void validate(CommandSpec command) {
-        options.validate(command);
+    void validate() {
+        options.validate(spec);
     }
 
     @Override

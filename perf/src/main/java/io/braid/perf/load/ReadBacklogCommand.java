@@ -4,24 +4,23 @@ import io.braid.perf.measure.ConsumerSettings;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadOptions;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The child process of {@code braid perf catch-up}. On request, it reads the topics from the beginning and prints
  * {@link #GOOD} or the verification error.
  */
 @Command(name = ReadBacklogCommand.NAME, hidden = true, description = "Read a backlog for braid perf catch-up.")
-public final class ReadBacklogCommand implements Callable<Integer> {
+public final class ReadBacklogCommand extends PerfCommand {
     static final String NAME = "read-backlog";
     static final String GOOD = "good";
 
@@ -30,9 +29,6 @@ public final class ReadBacklogCommand implements Callable<Integer> {
 
     @Option(names = "--records", required = true)
     private long records;
-
-    @Spec
-    private CommandSpec spec;
 
     /** Returns the arguments for a run on existing topics. */
     static List<String> options(LoadOptions load, LoadTopics topics, long records) {
@@ -44,7 +40,7 @@ public final class ReadBacklogCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         LoadTopics topics = load.named();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try (LoadConsumer consumer = load.client().consumer(ConsumerSettings.of(load.brokers()))) {
             consumer.endOffsets(topics.all());
             ClientProcess.ready(out);

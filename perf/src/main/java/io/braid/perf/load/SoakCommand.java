@@ -2,12 +2,15 @@ package io.braid.perf.load;
 
 import io.braid.perf.load.SoakSamples.Bounds;
 import io.braid.perf.measure.ClientMemory;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.UsageWindow;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,15 +19,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf soak}: checks a producer and a consumer for leaks under sustained load. */
 @Command(
         name = "soak",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Check a producer and a consumer for leaks at full speed. Each round sends --gb through new"
                     + " topics, so that the disk does not fill up. Between rounds, samples this process's heap"
@@ -86,13 +85,11 @@ public final class SoakCommand extends LoadCommand {
     private Map<String, String> consumerSettings = new LinkedHashMap<>();
 
     @Override
-    void validate(CommandSpec command) {
-        options.validate(command);
-        if (minutes <= 0 || gb * GB < load().size() || load().rate() > 0) {
-            throw new ParameterException(
-                    command.commandLine(),
-                    "--minutes must be positive, --gb must be at least one record, and --rate is not supported");
-        }
+    void validate() {
+        options.validate(spec);
+        require(
+                minutes > 0 && gb * GB >= load().size() && load().rate() <= 0,
+                "--minutes must be positive, --gb must be at least one record, and --rate is not supported");
     }
 
     @Override
@@ -134,7 +131,7 @@ public final class SoakCommand extends LoadCommand {
         putBrokers(line);
         print(line);
         if (!problem.isEmpty()) {
-            say("WRONG: " + problem);
+            log("WRONG: " + problem);
         }
         return problem.isEmpty();
     }

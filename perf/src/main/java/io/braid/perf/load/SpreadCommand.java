@@ -1,21 +1,21 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code braid perf spread}: measures one producer that sends each record to a random partition. */
 @Command(
         name = "spread",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure one producer that sends each record to a random one of up to 1,000,000 partitions"
                     + " (--partitions 1,1000,1000000), at full speed or at a fixed --rate, within --buffer bytes of"
@@ -31,8 +31,8 @@ public final class SpreadCommand extends LoadCommand {
     private ProducerOptions options;
 
     @Override
-    void validate(CommandSpec command) {
-        options.validate(command);
+    void validate() {
+        options.validate(spec);
     }
 
     @Override

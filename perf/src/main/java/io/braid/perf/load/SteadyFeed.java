@@ -1,6 +1,8 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
+import io.braid.perf.measure.Times;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

@@ -1,9 +1,12 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Times;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.List;
@@ -16,15 +19,11 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf tenants}: measures how a client that saturates its quota affects another client. */
 @Command(
         name = "tenants",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measure how a client that saturates its quota affects another client. One producer sends at"
                     + " a fixed --rate (default: 1000 per second) for --seconds alone, then for --seconds alongside"
@@ -48,12 +47,10 @@ public final class TenantsCommand extends LoadCommand {
     private long quota;
 
     @Override
-    void validate(CommandSpec command) {
+    void validate() {
         load().rateOtherwise(DEFAULT_RATE);
-        options.validate(command);
-        if (quota < 1) {
-            throw new ParameterException(command.commandLine(), "--quota must be at least 1");
-        }
+        options.validate(spec);
+        require(quota >= 1, "--quota must be at least 1");
     }
 
     @Override
@@ -78,10 +75,10 @@ public final class TenantsCommand extends LoadCommand {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
             feed.learnTopics();
             SteadyFeed steady = new SteadyFeed(feed, load().rate());
-            say("alone");
+            log("alone");
             steady.during(load().warmUpSeconds());
             Times alone = steady.during(load().seconds());
-            say("alongside the throttled producer");
+            log("alongside the throttled producer");
             acknowledged(other);
             steady.during(load().warmUpSeconds());
             long before = acknowledged(other);

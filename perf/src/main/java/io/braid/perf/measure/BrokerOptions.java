@@ -17,7 +17,7 @@ public final class BrokerOptions {
 
     @Option(
             names = "--bootstrap",
-            paramLabel = "HOST:PORT",
+            paramLabel = "HOST:PORT,...",
             description = "Bootstrap brokers (default: bootstrap.servers of --command-config).")
     private String bootstrap;
 
@@ -56,7 +56,7 @@ public final class BrokerOptions {
     }
 
     /** Returns the broker's heap usage after a full GC, or empty unless exactly one pid is given. */
-    public Optional<Long> heapAfterGc() throws IOException {
+    public Optional<Long> heapAfterGc() throws IOException, InterruptedException {
         return pids.size() == 1 ? Optional.of(NodeProcessFigures.heapAfterGc(pids.get(0))) : Optional.empty();
     }
 
@@ -67,8 +67,11 @@ public final class BrokerOptions {
     /** Returns a result line that names the broker. */
     public ResultLine line(String workload, Admin admin)
             throws ExecutionException, InterruptedException, TimeoutException {
-        return new ResultLine(workload)
-                .put("broker", broker.isPresent() ? broker.get() : BrokerName.of(admin, brokers()))
-                .put("client", "kafka");
+        return new ResultLine(workload).put("broker", name(admin)).put("client", "kafka");
+    }
+
+    /** Returns the value of {@code --broker}, or else the detected implementation. */
+    String name(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+        return broker.isPresent() ? broker.get() : BrokerName.of(admin, brokers());
     }
 }

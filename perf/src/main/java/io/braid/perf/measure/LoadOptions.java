@@ -9,14 +9,8 @@ import picocli.CommandLine.ParameterException;
 
 /** The options common to the produce and consume workloads; a picocli mixin. */
 public final class LoadOptions {
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "HOST:PORT,...",
-            description = "Any brokers. Default: bootstrap.servers of --command-config.")
-    private String bootstrap;
-
     @Mixin
-    private SecurityOptions security = new SecurityOptions();
+    private BrokerOptions cluster = new BrokerOptions();
 
     @Option(
             names = "--client",
@@ -24,19 +18,6 @@ public final class LoadOptions {
             defaultValue = "kafka",
             description = "Client library: kafka-clients or Braid's (default: ${DEFAULT-VALUE}).")
     private String client;
-
-    @Option(
-            names = "--broker",
-            paramLabel = "NAME",
-            description = "What result lines call the brokers. Default: braid or kafka, whichever answers.")
-    private Optional<String> broker = Optional.empty();
-
-    @Option(
-            names = "--pid",
-            paramLabel = "PID,...",
-            split = ",",
-            description = "Of the brokers' processes on this machine: their CPU, memory and descriptors are reported.")
-    private List<Long> pids = List.of();
 
     @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
@@ -121,20 +102,20 @@ public final class LoadOptions {
     }
 
     public Brokers brokers() {
-        return security.brokers(bootstrap);
+        return cluster.brokers();
     }
 
     public ClientKind client() {
         return ClientKind.parse(client);
     }
 
-    /** Empty for what answers. */
-    public Optional<String> broker() {
-        return broker;
+    /** Returns the options that identify the cluster. */
+    BrokerOptions cluster() {
+        return cluster;
     }
 
     public List<Long> pids() {
-        return pids;
+        return cluster.pids();
     }
 
     public int size() {

@@ -33,8 +33,7 @@ public final class LoadSession implements AutoCloseable {
         settings.put("default.api.timeout.ms", CALL_MS);
         this.admin = Admin.create(settings);
         try {
-            this.broker =
-                    options.broker().isPresent() ? options.broker().get() : BrokerName.of(admin, options.brokers());
+            this.broker = options.cluster().name(admin);
         } catch (ExecutionException | InterruptedException | TimeoutException e) {
             admin.close(Duration.ZERO);
             throw e;
@@ -43,11 +42,6 @@ public final class LoadSession implements AutoCloseable {
 
     public Admin admin() {
         return admin;
-    }
-
-    /** Returns {@code braid}, {@code kafka} or the value of {@code --broker}. */
-    public String broker() {
-        return broker;
     }
 
     /** Creates topics and waits until they accept writes. */

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -78,35 +80,40 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
      * @throws TimeoutException if no broker responds
      */
     public void create(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+        create(admin, created -> {});
+    }
+
+    /** Creates the topics, and reports the number of partitions created so far after each request. */
+    public void create(Admin admin, IntConsumer progress)
+            throws ExecutionException, InterruptedException, TimeoutException {
         Map<String, String> configs =
                 replicas > 1 ? Map.of("min.insync.replicas", Integer.toString(replicas - 1)) : Map.of();
-        List<NewTopic> request = new ArrayList<>();
-        int inRequest = 0;
-        for (int number = 0; number < topics(); number++) {
-            if (inRequest > 0 && inRequest + partitionsOf(number) > MOST_IN_A_REQUEST) {
-                admin.createTopics(request).all().get(CALL_SECONDS, TimeUnit.SECONDS);
-                request.clear();
-                inRequest = 0;
-            }
-            request.add(new NewTopic(topic(number), partitionsOf(number), (short) replicas).configs(configs));
-            inRequest += partitionsOf(number);
+        int created = 0;
+        for (List<Integer> request : requests()) {
+            List<NewTopic> topics = request.stream()
+                    .map(number -> new NewTopic(topic(number), partitionsOf(number), (short) replicas).configs(configs))
+                    .toList();
+            admin.createTopics(topics).all().get(CALL_SECONDS, TimeUnit.SECONDS);
+            created += topics.stream().mapToInt(NewTopic::numPartitions).sum();
+            progress.accept(created);
         }
-        admin.createTopics(request).all().get(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Deletes the topics. */
     public void delete(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
-        List<String> request = new ArrayList<>();
-        int inRequest = 0;
-        for (int number = 0; number < topics(); number++) {
-            if (inRequest > 0 && inRequest + partitionsOf(number) > MOST_IN_A_REQUEST) {
-                admin.deleteTopics(request).all().get(CALL_SECONDS, TimeUnit.SECONDS);
-                request.clear();
-                inRequest = 0;
-            }
-            request.add(topic(number));
-            inRequest += partitionsOf(number);
+        for (List<Integer> request : requests()) {
+            admin.deleteTopics(request.stream().map(this::topic).toList()).all().get(CALL_SECONDS, TimeUnit.SECONDS);
         }
-        admin.deleteTopics(request).all().get(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Splits the topic numbers into requests that every broker accepts. */
+    private List<List<Integer>> requests() {
+        List<Integer> numbers = IntStream.range(0, topics()).boxed().toList();
+        int perRequest = Math.max(1, MOST_IN_A_REQUEST / perTopic);
+        List<List<Integer>> requests = new ArrayList<>();
+        for (int from = 0; from < numbers.size(); from += perRequest) {
+            requests.add(numbers.subList(from, Math.min(numbers.size(), from + perRequest)));
+        }
+        return requests;
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.perf.measure;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -131,24 +130,13 @@ public final class NodeProcessFigures {
      *
      * @throws IOException if the process has exited or is not a JVM of this user
      */
-    public static long heapAfterGc(long pid) throws IOException {
-        String text = jcmd(pid, "GC.class_histogram");
+    public static long heapAfterGc(long pid) throws IOException, InterruptedException {
+        String text = Jcmd.of(pid).run("GC.class_histogram");
         String total = text.lines()
                 .filter(line -> line.startsWith("Total"))
                 .findFirst()
                 .orElseThrow(() -> new IOException(
                         "unexpected jcmd output: " + text.lines().findFirst().orElse("nothing")));
         return Long.parseLong(total.trim().split("\\s+", -1)[2]);
-    }
-
-    /** What jcmd answers to a command, errors included; waits for its end. */
-    public static String jcmd(long pid, String... command) throws IOException {
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        List<String> line = Stream.concat(Stream.of(jcmd.toString(), Long.toString(pid)), Stream.of(command))
-                .toList();
-        Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-        try (InputStream in = process.getInputStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 }

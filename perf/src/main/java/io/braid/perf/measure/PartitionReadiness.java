@@ -1,7 +1,6 @@
 package io.braid.perf.measure;
 
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -26,24 +25,18 @@ public final class PartitionReadiness {
      */
     public static double settle(Brokers brokers, LoadTopics topics) {
         long startedNs = System.nanoTime();
-        AtomicReference<Exception> failed = new AtomicReference<>();
+        SendFailures failures = new SendFailures();
         try (LoadProducer producer = producer(brokers, topics)) {
             int last = topics.topics() - 1;
             boolean all = topics.partitions() <= MOST;
             int from = all ? 0 : last * topics.perTopic();
             int stride = Math.max(1, (topics.partitions() - from) / MOST);
             for (int i = from; i < topics.partitions(); i += stride) {
-                producer.send(topics.topicOf(i), topics.partitionOf(i), BYTE, (offset, failure) -> {
-                    if (failure != null) {
-                        failed.compareAndSet(null, failure);
-                    }
-                });
+                producer.send(topics.topicOf(i), topics.partitionOf(i), BYTE, failures);
             }
             producer.flush();
         }
-        if (failed.get() != null) {
-            throw new KafkaException("the new partitions do not accept records", failed.get());
-        }
+        failures.throwIfAny("the new partitions do not accept records");
         return (System.nanoTime() - startedNs) / 1e9;
     }
 

@@ -1,6 +1,11 @@
 package io.braid.perf.measure;
 
-import io.braid.protocol.json.Json;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,6 +21,10 @@ import java.util.Map;
  * {@code rssBytes}. Owned by one thread.
  */
 public final class ResultLine {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectReader READER = JSON.readerFor(new TypeReference<Map<String, Object>>() {})
+            .with(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
     private final Map<String, Object> members = new LinkedHashMap<>();
 
     /**
@@ -67,16 +76,31 @@ public final class ResultLine {
 
     /** Returns the JSON text without a line break. */
     public String text() {
-        StringBuilder out = new StringBuilder("{");
-        members.forEach((name, value) -> {
-            if (out.length() > 1) {
-                out.append(',');
+        Map<String, Object> rounded = new LinkedHashMap<>();
+        members.forEach((name, value) -> rounded.put(name, round(value)));
+        try {
+            return JSON.writeValueAsString(rounded);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Parses a line that contains one JSON object.
+     *
+     * @return the fields in order, with integers as Long and other numbers as Double
+     * @throws IllegalArgumentException if the line is not a JSON object
+     */
+    public static Map<String, Object> parse(String line) {
+        try {
+            Map<String, Object> fields = READER.readValue(line);
+            if (fields == null) {
+                throw new IllegalArgumentException("not a JSON object: " + line);
             }
-            Json.quote(name, out);
-            out.append(':');
-            append(value, out);
-        });
-        return out.append('}').toString();
+            return fields;
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("not a JSON object: " + line, e);
+        }
     }
 
     /** Prints the line and flushes the writer. */
@@ -85,23 +109,11 @@ public final class ResultLine {
         out.flush();
     }
 
-    private static void append(Object value, StringBuilder out) {
-        if (value instanceof Double number) {
-            out.append(decimal(number));
-        } else if (value == null || value instanceof Number || value instanceof Boolean) {
-            out.append(value);
-        } else if (value instanceof List<?> list) {
-            out.append('[');
-            for (int i = 0; i < list.size(); i++) {
-                if (i > 0) {
-                    out.append(',');
-                }
-                append(list.get(i), out);
-            }
-            out.append(']');
-        } else {
-            Json.quote(value.toString(), out);
+    private static Object round(Object value) {
+        if (value instanceof List<?> list) {
+            return list.stream().map(ResultLine::round).toList();
         }
+        return value instanceof Double number ? new RawValue(decimal(number)) : value;
     }
 
     private static String decimal(double value) {

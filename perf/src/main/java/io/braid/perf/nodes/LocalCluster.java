@@ -190,4 +190,10 @@ public class LocalCluster implements NodeCluster {
             }
         });
     }
+
+    /** Registers a shutdown hook that kills the nodes if this process is interrupted, and returns this cluster. */
+    public LocalCluster killOnExit() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        return this;
+    }
 }

@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.Jcmd;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
 import java.io.IOException;
@@ -7,24 +9,19 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf profile}. Exits with 1 if the process cannot be recorded. */
 @Command(
         name = "profile",
-        mixinStandardHelpOptions = true,
         description = {
             "Profile a running node: hot methods, stacks by thread, allocation sites, lock contention and GC.",
             "Uses Java Flight Recorder, which costs a few percent of CPU and needs no restart or agent."
                     + " Prints tables to standard error and a JSON line to standard output."
         })
-public final class ProfileCommand implements Callable<Integer> {
+public final class ProfileCommand extends PerfCommand {
     @Option(names = "--pid", paramLabel = "PID", description = "Process id of the node, or of any other JVM.")
     private Optional<Long> pid = Optional.empty();
 
@@ -43,18 +40,11 @@ public final class ProfileCommand implements Callable<Integer> {
     @Option(names = "--out", paramLabel = "FILE", description = "Save the recording for JDK Mission Control.")
     private Optional<Path> out = Optional.empty();
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (pid.isPresent() == port.isPresent()) {
-            throw new ParameterException(spec.commandLine(), "specify either --pid or --node");
-        }
-        if (seconds < 1 || top < 1) {
-            throw new ParameterException(spec.commandLine(), "--seconds and --top must be at least 1");
-        }
-        PrintWriter err = spec.commandLine().getErr();
+        require(pid.isPresent() != port.isPresent(), "specify either --pid or --node");
+        require(seconds >= 1 && top >= 1, "--seconds and --top must be at least 1");
+        PrintWriter err = err();
         try {
             profile(process(), err);
             return 0;
@@ -85,7 +75,7 @@ public final class ProfileCommand implements Callable<Integer> {
             }
             ProfileText.print(profile, took, top, err);
             ResultLine line = new ResultLine("profile").put("pid", process).put("seconds", took);
-            ProfileText.put(profile, took, top, line).print(spec.commandLine().getOut());
+            ProfileText.put(profile, took, top, line).print(out());
         } finally {
             Directories.remove(directory);
         }

@@ -1,5 +1,6 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.Jcmd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

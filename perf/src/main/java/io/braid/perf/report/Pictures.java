@@ -1,5 +1,6 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.Sample;
 import io.braid.perf.plot.BarPlot;
 import io.braid.perf.plot.Plot;
 import io.braid.perf.plot.Plot.Axis;

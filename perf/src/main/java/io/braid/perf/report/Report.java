@@ -1,5 +1,6 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,5 +1,6 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.plot.BarPlot;
 import io.braid.perf.plot.Plot;
 import io.braid.perf.plot.PlotFiles;
@@ -9,21 +10,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf report}: renders result lines as a report. */
 @Command(
         name = "report",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Generate a report with tables and charts (SVG and PNG) from the result lines of a comparison.")
-public final class ReportCommand implements Callable<Integer> {
+public final class ReportCommand extends PerfCommand {
 
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "Result files written by perf/compare.sh.")
     private List<Path> files;
@@ -41,9 +37,6 @@ public final class ReportCommand implements Callable<Integer> {
             description = "Also write the report to this file, with links to the charts in --out.")
     private Optional<Path> page = Optional.empty();
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException {
         List<Result> results = new ArrayList<>();
@@ -51,7 +44,7 @@ public final class ReportCommand implements Callable<Integer> {
             results.addAll(Result.read(file));
         }
         if (!Report.hasFigures(results)) {
-            spec.commandLine().getErr().println("report: no measurements in " + names(files));
+            err().println("report: no measurements in " + names(files));
             return 1;
         }
         Files.createDirectories(out);
@@ -71,7 +64,7 @@ public final class ReportCommand implements Callable<Integer> {
             String link = from.relativize(out.toAbsolutePath()).toString().replace('\\', '/') + "/";
             write(page.get(), results, pictures, link);
         }
-        spec.commandLine().getOut().println(out.resolve("README.md"));
+        out().println(out.resolve("README.md"));
         return 0;
     }
 

@@ -1,6 +1,6 @@
 package io.braid.perf.report;
 
-import io.braid.perf.measure.JsonLine;
+import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ record Result(Map<String, Object> members) {
                 continue;
             }
             try {
-                results.add(new Result(JsonLine.parse(line)));
+                results.add(new Result(ResultLine.parse(line)));
             } catch (IllegalArgumentException e) {
                 throw new IOException(file + " line " + number + ": " + e.getMessage(), e);
             }

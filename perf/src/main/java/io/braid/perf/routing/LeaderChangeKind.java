@@ -9,48 +9,11 @@ import java.util.concurrent.TimeoutException;
 /** The method used to change leaders. */
 enum LeaderChangeKind {
     /** Elects a new leader for one shard after another while all nodes keep running. */
-    ELECT(500) {
-        @Override
-        void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
-                throws IOException, InterruptedException, ExecutionException, TimeoutException {
-            int made = 0;
-            for (int turn = firstTurn; made < wanted; turn++) {
-                cluster.prefer(turn);
-                for (int partition : cluster.onePartitionOfEachShard()) {
-                    if (made < wanted && cluster.elect(partition)) {
-                        made++;
-                        TimeUnit.MILLISECONDS.sleep(pauseMs);
-                    }
-                }
-            }
-        }
-    },
+    ELECT(500),
     /** Stops and restarts the nodes in turn. */
-    STOP(2_000) {
-        @Override
-        void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
-                throws IOException, InterruptedException, ExecutionException, TimeoutException {
-            for (int turn = firstTurn; turn < firstTurn + wanted; turn++) {
-                int node = 1 + turn % RoutingCluster.NODES;
-                cluster.stop(node);
-                TimeUnit.MILLISECONDS.sleep(pauseMs);
-                cluster.restart(node);
-            }
-        }
-    },
+    STOP(2_000),
     /** Kills and restarts the nodes in turn. */
-    KILL(10_000) {
-        @Override
-        void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
-                throws IOException, InterruptedException, ExecutionException, TimeoutException {
-            for (int turn = firstTurn; turn < firstTurn + wanted; turn++) {
-                int node = 1 + turn % RoutingCluster.NODES;
-                cluster.kill(node);
-                TimeUnit.MILLISECONDS.sleep(pauseMs);
-                cluster.restart(node);
-            }
-        }
-    };
+    KILL(10_000);
 
     private final long aroundMs;
 
@@ -75,6 +38,29 @@ enum LeaderChangeKind {
      *     with
      * @param pauseMs the pause after each change
      */
-    abstract void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException;
+    void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        int made = 0;
+        for (int turn = firstTurn; made < wanted; turn++) {
+            if (this == ELECT) {
+                cluster.prefer(turn);
+                for (int partition : cluster.onePartitionOfEachShard()) {
+                    if (made < wanted && cluster.elect(partition)) {
+                        made++;
+                        TimeUnit.MILLISECONDS.sleep(pauseMs);
+                    }
+                }
+            } else {
+                int node = 1 + turn % RoutingCluster.NODES;
+                if (this == STOP) {
+                    cluster.stop(node);
+                } else {
+                    cluster.kill(node);
+                }
+                TimeUnit.MILLISECONDS.sleep(pauseMs);
+                cluster.restart(node);
+                made++;
+            }
+        }
+    }
 }

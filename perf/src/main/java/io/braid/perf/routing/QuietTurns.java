@@ -1,17 +1,16 @@
 package io.braid.perf.routing;
 
+import io.braid.perf.measure.Sample;
 import io.braid.perf.routing.StrategyClient.Load;
 import io.braid.perf.routing.StrategyFigures.Quiet;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Measures the strategies on a healthy cluster. It alternates between them over several turns, because JIT compilation
@@ -32,23 +31,23 @@ final class QuietTurns {
     }
 
     /** Returns the medians of all turns except the first, which is a warm-up. */
-    Map<Strategy, Quiet> measure(List<Strategy> strategies)
+    Map<RoutingMode, Quiet> measure(List<RoutingMode> strategies)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        Map<Strategy, List<Quiet>> all = new EnumMap<>(Strategy.class);
+        Map<RoutingMode, List<Quiet>> all = new EnumMap<>(RoutingMode.class);
         for (int turn = 0; turn <= turns; turn++) {
-            for (Strategy strategy : strategies) {
+            for (RoutingMode strategy : strategies) {
                 Quiet quiet = once(strategy);
                 if (turn > 0) {
                     all.computeIfAbsent(strategy, s -> new ArrayList<>()).add(quiet);
                 }
             }
         }
-        Map<Strategy, Quiet> medians = new EnumMap<>(Strategy.class);
+        Map<RoutingMode, Quiet> medians = new EnumMap<>(RoutingMode.class);
         all.forEach((strategy, measured) -> medians.put(strategy, median(measured)));
         return medians;
     }
 
-    private Quiet once(Strategy strategy)
+    private Quiet once(RoutingMode strategy)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         double mbPerS;
         try (StrategyClient client = StrategyClient.bulk(cluster, strategy, load)) {
@@ -66,16 +65,9 @@ final class QuietTurns {
 
     static Quiet median(List<Quiet> measured) {
         return new Quiet(
-                median(measured, Quiet::p50Ms),
-                median(measured, Quiet::p99Ms),
-                median(measured, Quiet::cpuMicros),
-                median(measured, Quiet::mbPerS));
-    }
-
-    private static double median(List<Quiet> measured, ToDoubleFunction<Quiet> figure) {
-        double[] values = measured.stream().mapToDouble(figure).toArray();
-        Arrays.sort(values);
-        int middle = values.length / 2;
-        return values.length % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
+                Sample.of(measured, Quiet::p50Ms).median(),
+                Sample.of(measured, Quiet::p99Ms).median(),
+                Sample.of(measured, Quiet::cpuMicros).median(),
+                Sample.of(measured, Quiet::mbPerS).median());
     }
 }

@@ -5,11 +5,11 @@ import io.braid.client.ClusterClient;
 import io.braid.client.network.EventLoops;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.NodeProcessFigures;
 import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Commands;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class RoutingCluster implements AutoCloseable {
     private RoutingCluster(Path command, int partitions, LocalCluster nodes, Map<Integer, List<String>> more) {
         this.command = command;
         this.partitions = partitions;
-        this.nodes = nodes;
+        this.nodes = nodes.killOnExit();
         this.more = more;
     }
 

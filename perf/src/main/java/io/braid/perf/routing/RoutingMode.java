@@ -1,28 +1,25 @@
 package io.braid.perf.routing;
 
-import io.braid.client.ClientConfig;
-import java.time.Duration;
 import java.util.Locale;
 
-/** How a client's map of the cluster is kept. */
+/** How a client finds partition leaders. */
 enum RoutingMode {
-    /** Kafka's: an error says that the map is old, and what leads now; else the map is asked for every five minutes. */
+    /** As Kafka clients do: refreshes metadata after an error, and otherwise every five minutes. */
     ERROR,
-    /** The same, and the map is asked for at a short interval besides. */
+    /** Like {@link #ERROR}, but also refreshes metadata at a short interval. */
     PERIODIC,
-    /** Braid's: brokers tell of changes. */
-    WATCH;
+    /** Receives leader changes from the brokers through the metadata watch. */
+    WATCH,
+    /** Sends every request to one gateway, which forwards it to the leader. */
+    GATEWAY;
 
-    /** As on the command line and in result lines. */
+    /** Returns the name that {@code braid perf routing} uses. */
     String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param interval of the periodic way */
-    void configure(ClientConfig.Builder client, Duration interval) {
-        client.watch(this == WATCH);
-        if (this == PERIODIC) {
-            client.metadataMaxAge(interval);
-        }
+    /** Returns the name that {@code braid perf routing strategies} uses. */
+    String strategy() {
+        return this == ERROR ? "direct" : text();
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.perf.routing;
 
+import io.braid.client.ClientConfig;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.ProducerRecord;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /** A producer for one routing mode, and the workloads measured with it. Used by one thread; blocks. */
 final class StrategyClient implements AutoCloseable {
@@ -20,7 +22,7 @@ final class StrategyClient implements AutoCloseable {
     private final Load load;
     private final Producer<byte[], byte[]> producer;
 
-    private StrategyClient(RoutingCluster cluster, Load load, Producer<byte[], byte[]> producer) {
+    StrategyClient(RoutingCluster cluster, Load load, Producer<byte[], byte[]> producer) {
         this.cluster = cluster;
         this.load = load;
         this.producer = producer;
@@ -40,32 +42,37 @@ final class StrategyClient implements AutoCloseable {
     }
 
     /** Creates a client for sending single records at a fixed rate. */
-    static StrategyClient steady(RoutingCluster cluster, Strategy strategy, Load load) {
-        return new StrategyClient(cluster, load, builder(cluster, strategy).build());
+    static StrategyClient steady(RoutingCluster cluster, RoutingMode strategy, Load load) {
+        return new StrategyClient(
+                cluster, load, builder(cluster, strategy, client -> {}).build());
     }
 
     /** Creates a client for sending large batches at full speed. */
-    static StrategyClient bulk(RoutingCluster cluster, Strategy strategy, Load load) {
+    static StrategyClient bulk(RoutingCluster cluster, RoutingMode strategy, Load load) {
         return new StrategyClient(
                 cluster,
                 load,
-                builder(cluster, strategy)
+                builder(cluster, strategy, client -> {})
                         .batchBytes(BATCH_BYTES)
                         .maxRequestBytes(REQUEST_BYTES)
                         .linger(Duration.ofMillis(5))
                         .build());
     }
 
-    private static ProducerBuilder<byte[], byte[]> builder(RoutingCluster cluster, Strategy strategy) {
-        return Producer.builder(strategy.bootstrap(cluster), Serializer.bytes(), Serializer.bytes())
-                .client(strategy::configure);
+    /** Returns a producer builder whose client finds leaders in the given mode. */
+    static ProducerBuilder<byte[], byte[]> builder(
+            RoutingCluster cluster, RoutingMode mode, Consumer<ClientConfig.Builder> overrides) {
+        String bootstrap = mode == RoutingMode.GATEWAY ? cluster.gateway() : cluster.bootstrap();
+        return Producer.builder(bootstrap, Serializer.bytes(), Serializer.bytes())
+                .client(client ->
+                        overrides.accept(client.watch(mode == RoutingMode.WATCH).clientId("routing-" + mode.text())));
     }
 
     /** Sends records at a fixed rate while the action runs. */
     SteadyLoad during(Happening happening)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         SteadyLoad sending = new SteadyLoad(producer, cluster.topic(), load.partitions(), load.rate(), load.size());
-        Thread sender = new Thread(sending, "strategy-load");
+        Thread sender = new Thread(sending, "routing-load");
         sender.start();
         try {
             happening.make();

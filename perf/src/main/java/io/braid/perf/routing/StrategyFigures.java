@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * @param trouble the outcome of each failure scenario
  */
-record StrategyFigures(Strategy strategy, Quiet quiet, Map<Event, Outcome> trouble) {
+record StrategyFigures(RoutingMode strategy, Quiet quiet, Map<Event, Outcome> trouble) {
     /**
      * The results on a healthy cluster.
      *
@@ -46,7 +46,7 @@ record StrategyFigures(Strategy strategy, Quiet quiet, Map<Event, Outcome> troub
     }
 
     ResultLine put(ResultLine line) {
-        line.put("strategy", strategy.text())
+        line.put("strategy", strategy.strategy())
                 .put("p50Ms", quiet.p50Ms())
                 .put("p99Ms", quiet.p99Ms())
                 .put("cpuMicrosPerRequest", quiet.cpuMicros())
@@ -74,7 +74,7 @@ record StrategyFigures(Strategy strategy, Quiet quiet, Map<Event, Outcome> troub
         StringBuilder row = new StringBuilder(String.format(
                 Locale.ROOT,
                 "| %s | %.2f, %.2f | %.0f | %.0f |",
-                strategy.text(),
+                strategy.strategy(),
                 quiet.p50Ms(),
                 quiet.p99Ms(),
                 quiet.cpuMicros(),

@@ -17,10 +17,10 @@ final class TroubleRun {
     private static final long OUTAGE_MS = 5_000;
 
     private final RoutingCluster cluster;
-    private final Strategy strategy;
+    private final RoutingMode strategy;
     private final Load load;
 
-    TroubleRun(RoutingCluster cluster, Strategy strategy, Load load) {
+    TroubleRun(RoutingCluster cluster, RoutingMode strategy, Load load) {
         this.cluster = cluster;
         this.strategy = strategy;
         this.load = load;

@@ -1,8 +1,8 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -74,7 +74,7 @@ final class FailoverRun {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.bootstrap()))) {
             if (partitions > 0) {
                 LoadTopics idle = new LoadTopics("idle", partitions, plan.perTopic(), REPLICAS);
-                TopicMaker.make(admin, idle, made -> progress.accept(made + " partitions created"));
+                idle.create(admin, made -> progress.accept(made + " partitions created"));
                 Probe.run(nodes.bootstrap(), List.of(idle), 100, PATIENCE, new Random(1));
             }
             topic.create(admin);

@@ -34,7 +34,6 @@ final class PartitionSeries {
     private static final int PARTITIONS_A_REQUEST = 1_000;
     private static final int CONNECTIONS = 2;
     private static final int IN_FLIGHT = 4;
-    private static final long RETRY_MS = 100;
 
     private final LocalCluster node;
     private final SeriesPlan plan;
@@ -154,15 +153,13 @@ final class PartitionSeries {
     private Void create(LoadTopics topics, int before, AtomicInteger made, ResultLine line) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
             long logBefore = MetadataProbe.logEnd(admin);
-            long startedNs = System.nanoTime();
-            long cpuBefore = NodeProcessFigures.cpuMs(node.pid(NODE));
-            TopicMaker.make(admin, topics, new_ -> made.set(before + new_));
+            NodeTimer timer = new NodeTimer(node.pid(NODE));
+            topics.create(admin, created -> made.set(before + created));
             line.put("newPartitions", topics.partitions())
                     .put("newTopics", topics.topics())
-                    .put("createMs", msSince(startedNs));
+                    .put("createMs", timer.elapsedMs());
             Probe.run(node.bootstrap(), List.of(topics), PROBES_AFTER_CREATE, limit(), random);
-            line.put("createdMs", msSince(startedNs))
-                    .put("createCpuMs", NodeProcessFigures.cpuMs(node.pid(NODE)) - cpuBefore);
+            line.put("createdMs", timer.elapsedMs()).put("createCpuMs", timer.cpuMs());
             long logAfter = MetadataProbe.logEnd(admin);
             if (logBefore >= 0 && logAfter >= 0) {
                 line.put("metadataRecords", logAfter - logBefore);
@@ -173,26 +170,18 @@ final class PartitionSeries {
 
     /** Writes one record to every partition, and reports the successful attempt. */
     private Void fill(FillPlan fill, ResultLine line) throws IOException, InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            long startedNs = System.nanoTime();
-            long cpuBefore = NodeProcessFigures.cpuMs(node.pid(NODE));
-            try {
-                new Filler(node.address(NODE), fill).fill(0, 1);
-            } catch (IOException e) {
-                if (!String.valueOf(e.getMessage()).matches("(?s).*(NOT_LEADER|UNKNOWN_TOPIC|UNKNOWN_SERVER).*")
-                        || !node.runs(NODE)) {
-                    throw e;
-                }
-                TimeUnit.MILLISECONDS.sleep(RETRY_MS);
-                continue;
-            }
-            double ms = msSince(startedNs);
-            line.put("fillMs", ms)
-                    .put("fillRecordsPerS", fill.partitions() / ms * 1000)
-                    .put("fillCpuMs", NodeProcessFigures.cpuMs(node.pid(NODE)) - cpuBefore)
-                    .put("fillAttempts", attempt);
-            return null;
-        }
+        NodeTimer timer = new NodeTimer(node.pid(NODE));
+        AtomicInteger attempts = new AtomicInteger(1);
+        new Filler(node.address(NODE), fill).fillWhenReady(0, limit(), () -> {
+            attempts.incrementAndGet();
+            timer.restart();
+        });
+        double ms = timer.elapsedMs();
+        line.put("fillMs", ms)
+                .put("fillRecordsPerS", fill.partitions() / ms * 1000)
+                .put("fillCpuMs", timer.cpuMs())
+                .put("fillAttempts", attempts.get());
+        return null;
     }
 
     private Void writeAgain() throws IOException, InterruptedException {

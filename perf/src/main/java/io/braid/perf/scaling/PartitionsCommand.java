@@ -1,6 +1,7 @@
 package io.braid.perf.scaling;
 
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.LocalCluster;
@@ -11,13 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code braid perf partitions}: measures how a node scales with the partition count, and failover in a three-node
@@ -25,14 +23,12 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "partitions",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure how a Braid or Apache Kafka node scales with the partition count. For each count,"
                 + " creates the partitions, writes a record to each, describes them, measures memory, file"
                 + " descriptors, maps and disk usage, and restarts the node cleanly and after kill -9. With"
                 + " --nodes 3, measures failover under load instead. Prints one JSON line per count, with the"
                 + " reason if the broker fails.")
-public final class PartitionsCommand implements Callable<Integer> {
+public final class PartitionsCommand extends PerfCommand {
     private static final int NODES_OF_FAILOVER = 3;
 
     @Mixin
@@ -132,9 +128,6 @@ public final class PartitionsCommand implements Callable<Integer> {
             description = "Empty directory for data and logs, kept after the run (default: a temporary directory).")
     private Optional<Path> data = Optional.empty();
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         nodeOptions.validate(spec);
@@ -168,10 +161,11 @@ public final class PartitionsCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        running(nodeOptions.cluster(directory, 1), node -> {
-            new PartitionSeries(node, plan, this::say)
+        try (LocalCluster node = nodeOptions.cluster(directory, 1).killOnExit()) {
+            node.start();
+            new PartitionSeries(node, plan, this::logForBroker)
                     .run(count -> line("partitions", count).put("recordBytes", recordBytes), this::print);
-        });
+        }
     }
 
     private void failovers(Path directory) throws IOException, InterruptedException {
@@ -179,41 +173,28 @@ public final class PartitionsCommand implements Callable<Integer> {
                 new FailoverRun.Plan(loaded, rate, beforeSeconds, afterSeconds, perTopic, kills, downSeconds);
         for (int count : counts) {
             Path own = directory.resolve(Integer.toString(count));
-            running(nodeOptions.cluster(own, NODES_OF_FAILOVER), cluster -> {
+            try (LocalCluster cluster =
+                    nodeOptions.cluster(own, NODES_OF_FAILOVER).killOnExit()) {
+                cluster.start();
                 ResultLine line = line("failover", count).put("client", client);
-                ClientKind kind = client.equals("braid") ? ClientKind.BRAID : ClientKind.KAFKA;
+                ClientKind kind = ClientKind.parse(client);
                 try (TimeLimit time =
                         new TimeLimit(limitSeconds, () -> !cluster.diedUnasked().isEmpty())) {
-                    time.within("failing over", () -> new FailoverRun(cluster, kind, plan, this::say).run(count, line));
+                    time.within("failing over", () -> new FailoverRun(cluster, kind, plan, this::logForBroker)
+                            .run(count, line));
                 } catch (StepFailed e) {
                     line.put("stopped", e.step() + " failed: " + e.getMessage());
                 }
                 print(line);
-            });
+            }
             if (data.isEmpty()) {
                 Directories.remove(own);
             }
         }
     }
 
-    /** What is done with nodes that run. */
-    private interface Work {
-        void with(LocalCluster nodes) throws IOException, InterruptedException;
-    }
-
-    private static void running(LocalCluster cluster, Work work) throws IOException, InterruptedException {
-        Thread hook = new Thread(cluster::close);
-        Runtime.getRuntime().addShutdownHook(hook);
-        try (cluster) {
-            cluster.start();
-            work.with(cluster);
-        } finally {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-    }
-
     private ResultLine line(String workload, int partitions) {
-        say(workload + " with " + partitions + " partitions");
+        logForBroker(workload + " with " + partitions + " partitions");
         return new ResultLine(workload)
                 .put("broker", nodeOptions.broker())
                 .put("partitions", partitions)
@@ -230,18 +211,8 @@ public final class PartitionsCommand implements Callable<Integer> {
         return data.get().toAbsolutePath();
     }
 
-    private void require(boolean good, String otherwise) {
-        if (!good) {
-            throw new ParameterException(spec.commandLine(), otherwise);
-        }
-    }
-
-    private void say(String what) {
-        spec.commandLine().getErr().println(nodeOptions.broker() + ": " + what);
-        spec.commandLine().getErr().flush();
-    }
-
-    private void print(ResultLine line) {
-        line.print(spec.commandLine().getOut());
+    private void logForBroker(String message) {
+        err().println(nodeOptions.broker() + ": " + message);
+        err().flush();
     }
 }

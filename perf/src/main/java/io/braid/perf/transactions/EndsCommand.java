@@ -4,11 +4,11 @@ import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PartitionReadiness;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
-import java.util.Properties;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,19 +20,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf transactions ends}: measures transaction latency. */
 @Command(
         name = "ends",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Run transactions sequentially on one producer and time each from its start until the commit"
                 + " returns.")
-final class EndsCommand implements Callable<Integer> {
+final class EndsCommand extends PerfCommand {
     private static final Set<TransactionState> UNENDED =
             Set.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
 
@@ -69,27 +64,27 @@ final class EndsCommand implements Callable<Integer> {
                     + " latency too (endedP50Ms, ...).")
     private boolean awaitEnd;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(names = "--seconds", defaultValue = "20", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
-
-    @Spec
-    private CommandSpec spec;
 
     private final LatencyRecorder committed = new LatencyRecorder();
     private final LatencyRecorder ended = new LatencyRecorder();
 
     @Override
     public Integer call() throws Exception {
-        if (records < 1 || partitions < 1 || perTopic < 1 || replicas < 1 || seconds < 1 || warmUpSeconds < 0) {
-            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
-        }
+        require(
+                records >= 1 && partitions >= 1 && perTopic >= 1 && replicas >= 1 && seconds >= 1 && warmUpSeconds >= 0,
+                "numeric options must be positive");
         String run = "transactions-" + Long.toString(System.nanoTime(), 36);
         LoadTopics topics = new LoadTopics(run, partitions, Math.min(perTopic, partitions), replicas);
-        Properties client = new Properties();
-        client.putAll(options.brokers().forKafka());
+        Map<String, Object> client = options.brokers().forKafka();
         try (Admin admin = Admin.create(client)) {
             ResultLine line = options.line("transactions-ends", admin)
                     .put("records", records)
@@ -116,7 +111,7 @@ final class EndsCommand implements Callable<Integer> {
             if (awaitEnd) {
                 ended.putInto(line, "ended");
             }
-            line.print(spec.commandLine().getOut());
+            print(line);
             return 0;
         }
     }

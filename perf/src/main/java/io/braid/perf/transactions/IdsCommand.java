@@ -1,14 +1,14 @@
 package io.braid.perf.transactions;
 
 import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.RetriableException;
@@ -21,19 +21,14 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf transactions ids}: measures the cost of idle transactional ids. */
 @Command(
         name = "ids",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Initialize many transactional ids on a single-broker cluster, using raw requests over one"
                 + " connection. With --pid, reports their heap usage.")
-final class IdsCommand implements Callable<Integer> {
+final class IdsCommand extends PerfCommand {
     private static final short FIND_VERSION = 4;
     private static final short INIT_VERSION = 4;
     private static final byte TRANSACTION = 1;
@@ -43,20 +38,17 @@ final class IdsCommand implements Callable<Integer> {
     @Mixin
     private BrokerOptions options;
 
-    @Option(names = "--ids", defaultValue = "100000", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--ids",
+            defaultValue = "100000",
+            description = "Number of transactional ids (default: ${DEFAULT-VALUE}).")
     private int ids;
-
-    @Spec
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws Exception {
-        if (ids < 1) {
-            throw new ParameterException(spec.commandLine(), "--ids must be at least 1");
-        }
+        require(ids >= 1, "--ids must be at least 1");
         String run = "ids-" + Long.toString(System.nanoTime(), 36) + "-";
-        Properties client = new Properties();
-        client.putAll(options.brokers().forKafka());
+        Map<String, Object> client = options.brokers().forKafka();
         try (Admin admin = Admin.create(client);
                 Connection connection = new Connection(options.address(spec), options.brokers())) {
             ResultLine line = options.line("transactions-ids", admin).put("ids", ids);
@@ -70,7 +62,7 @@ final class IdsCommand implements Callable<Integer> {
             if (before.isPresent() && after.isPresent()) {
                 line.put("heapBytesPerId", (double) (after.get() - before.get()) / ids);
             }
-            line.print(spec.commandLine().getOut());
+            print(line);
             return 0;
         }
     }

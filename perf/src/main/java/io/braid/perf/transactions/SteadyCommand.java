@@ -3,11 +3,11 @@ package io.braid.perf.transactions;
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PartitionReadiness;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.util.List;
-import java.util.Properties;
-import java.util.concurrent.Callable;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.admin.Admin;
@@ -16,18 +16,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf transactions steady}: measures the throughput cost of transactions. */
 @Command(
         name = "steady",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Produce at full speed and commit at a fixed interval. Prints one JSON line per interval.")
-final class SteadyCommand implements Callable<Integer> {
+final class SteadyCommand extends PerfCommand {
 
     @Mixin
     private BrokerOptions options;
@@ -40,7 +35,10 @@ final class SteadyCommand implements Callable<Integer> {
             description = "Commit intervals; 0 disables transactions (default: ${DEFAULT-VALUE}).")
     private List<Integer> intervalsMs;
 
-    @Option(names = "--partitions", defaultValue = "16", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--partitions",
+            defaultValue = "16",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(names = "--replicas", defaultValue = "1", description = "Replication factor (default: ${DEFAULT-VALUE}).")
@@ -61,14 +59,15 @@ final class SteadyCommand implements Callable<Integer> {
             description = "Repetitions, alternating between the intervals (default: ${DEFAULT-VALUE}).")
     private int reps;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(names = "--seconds", defaultValue = "15", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds;
-
-    @Spec
-    private CommandSpec spec;
 
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -76,9 +75,9 @@ final class SteadyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         boolean positive = partitions > 0 && replicas > 0 && size > 0 && batch > 0 && reps > 0 && seconds > 0;
-        if (!positive || warmUpSeconds < 0 || intervalsMs.stream().anyMatch(ms -> ms < 0)) {
-            throw new ParameterException(spec.commandLine(), "numeric options must be positive");
-        }
+        require(
+                positive && warmUpSeconds >= 0 && intervalsMs.stream().noneMatch(ms -> ms < 0),
+                "numeric options must be positive");
         for (int rep = 0; rep < reps; rep++) {
             for (int intervalMs : intervalsMs) {
                 measure(intervalMs);
@@ -90,8 +89,7 @@ final class SteadyCommand implements Callable<Integer> {
     private void measure(int intervalMs) throws Exception {
         String run = "steady-" + Long.toString(System.nanoTime(), 36);
         LoadTopics topics = new LoadTopics(run, partitions, partitions, replicas);
-        Properties client = new Properties();
-        client.putAll(options.brokers().forKafka());
+        Map<String, Object> client = options.brokers().forKafka();
         try (Admin admin = Admin.create(client)) {
             ResultLine line = options.line("transactions-steady", admin)
                     .put("commitEveryMs", intervalMs)
@@ -124,7 +122,7 @@ final class SteadyCommand implements Callable<Integer> {
                 usage.putInto(line, records, records * size);
             }
             topics.delete(admin);
-            line.put("failed", failed.sum()).print(spec.commandLine().getOut());
+            line.put("failed", failed.sum()).print(out());
         }
     }
 

@@ -4,8 +4,11 @@ import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.SendFailures;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.KafkaNodes;
@@ -21,34 +24,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid perf views}: measures reading many topics through one view. */
 @Command(
         name = "views",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Compare a view of many small topics with an ordinary topic of the same size. Starts a node"
                     + " and reads both from the beginning, in turn, with a kafka-clients group. Then writes at a"
                     + " fixed rate and measures the latency through the view.",
             "Prints one JSON line per read, one with the ratio of the medians, and one with the latencies."
         })
-public final class ViewsCommand implements Callable<Integer> {
+public final class ViewsCommand extends PerfCommand {
     private static final int NODE = 1;
     private static final String PREFIX = "devices";
     private static final String VIEW = "all-devices";
@@ -66,7 +62,11 @@ public final class ViewsCommand implements Callable<Integer> {
             "log.rewrite.interval.ms", "1000",
             "log.rewrite.bytes.per.second", "1000000000");
 
-    @Option(names = "--topics", paramLabel = "N", defaultValue = "1000000", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--topics",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            description = "Topics in the view (default: ${DEFAULT-VALUE}).")
     private int topics;
 
     @Option(
@@ -139,30 +139,26 @@ public final class ViewsCommand implements Callable<Integer> {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of the Braid node; repeatable.")
     private Map<String, String> settings = new HashMap<>();
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
-        if (Stream.of(topics, records, members, reps, rate, seconds, kafkaTopics)
-                        .anyMatch(n -> n < 1)
-                || recordBytes < 16) {
-            throw new ParameterException(
-                    spec.commandLine(), "numeric options must be positive, and --record-bytes at least 16");
-        }
+        require(
+                Stream.of(topics, records, members, reps, rate, seconds, kafkaTopics)
+                                .noneMatch(n -> n < 1)
+                        && recordBytes >= 16,
+                "numeric options must be positive, and --record-bytes at least 16");
         Path directory = Files.createTempDirectory("braid-views-");
         try {
             Map<String, String> all = new HashMap<>(sorted ? SORTING : Map.of());
             all.putAll(settings);
-            running(
-                    BraidNodes.cluster(
-                            new BraidNodes.Setup(BraidNodes.command(), directory.resolve("braid"), 1, heap, all)),
-                    this::braid);
+            try (LocalCluster node = BraidNodes.cluster(
+                    new BraidNodes.Setup(BraidNodes.command(), directory.resolve("braid"), 1, heap, all))) {
+                braid(node);
+            }
             if (besideKafka.isPresent()) {
-                running(
-                        KafkaNodes.cluster(
-                                new KafkaNodes.Setup(besideKafka.get(), directory.resolve("kafka"), 1, heap, Map.of())),
-                        this::kafka);
+                try (LocalCluster node = KafkaNodes.cluster(
+                        new KafkaNodes.Setup(besideKafka.get(), directory.resolve("kafka"), 1, heap, Map.of()))) {
+                    kafka(node);
+                }
             }
         } finally {
             Directories.remove(directory);
@@ -170,23 +166,8 @@ public final class ViewsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** What is done with a node that runs. */
-    private interface Work {
-        void with(LocalCluster node) throws Exception;
-    }
-
-    private static void running(LocalCluster node, Work work) throws Exception {
-        Thread hook = new Thread(node::close);
-        Runtime.getRuntime().addShutdownHook(hook);
-        try (node) {
-            node.start();
-            work.with(node);
-        } finally {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        }
-    }
-
     private void braid(LocalCluster node) throws Exception {
+        node.killOnExit().start();
         LoadTopics many = fill(node, topics, false);
         int shards = createView(node);
         fillOrdinary(node, shards);
@@ -199,13 +180,14 @@ public final class ViewsCommand implements Callable<Integer> {
             ofTopic.add(read(node, "topic", ORDINARY, rep));
             ofView.add(read(node, "view", VIEW, rep));
         }
-        double topic = median(ofTopic.subList(1, ofTopic.size()));
-        double view = median(ofView.subList(1, ofView.size()));
+        double topic =
+                Sample.of(ofTopic.subList(1, ofTopic.size())).orElseThrow().median();
+        double view = Sample.of(ofView.subList(1, ofView.size())).orElseThrow().median();
         print(line("braid", "ratio", topics)
                 .put("topicRecordsPerS", topic)
                 .put("viewRecordsPerS", view)
                 .put("ratio", view / topic));
-        say("writing " + rate + " records per second for " + seconds + " s");
+        log("writing " + rate + " records per second for " + seconds + " s");
         ResultLine times = line("braid", "latency", topics).put("rate", rate);
         new ViewLatency(node.bootstrap(), VIEW, many, recordBytes).run(rate, seconds, node.pids(), times);
         print(times);
@@ -214,7 +196,7 @@ public final class ViewsCommand implements Callable<Integer> {
     /** Writes one single-record batch to each topic per round, as a fleet of devices would. */
     private LoadTopics fill(LocalCluster node, int count, boolean idempotent)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        say("creating " + count + " topics with " + records + " records each");
+        log("creating " + count + " topics with " + records + " records each");
         LoadTopics many = new LoadTopics(PREFIX, count, 1, 1);
         try (Admin admin = admin(node)) {
             many.create(admin);
@@ -223,27 +205,9 @@ public final class ViewsCommand implements Callable<Integer> {
         FillPlan plan = new FillPlan(many, recordBytes, perRequest, CONNECTIONS, IN_FLIGHT, idempotent, true);
         Filler filler = new Filler(node.address(NODE), plan);
         for (int round = 0; round < records; round++) {
-            fill(node, filler, round);
+            filler.fillWhenReady(round, PATIENCE, () -> {});
         }
         return many;
-    }
-
-    /** Kafka knows of a topic before it takes its records; what it took already it answers as a duplicate. */
-    private static void fill(LocalCluster node, Filler filler, int round) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            try {
-                filler.fill(round, 1);
-                return;
-            } catch (IOException e) {
-                boolean passes =
-                        String.valueOf(e.getMessage()).matches("(?s).*(NOT_LEADER|UNKNOWN_TOPIC|UNKNOWN_SERVER).*");
-                if (!passes || !node.runs(NODE) || System.nanoTime() > deadlineNs) {
-                    throw e;
-                }
-                TimeUnit.MILLISECONDS.sleep(200);
-            }
-        }
     }
 
     private static Admin admin(LocalCluster node) {
@@ -263,27 +227,21 @@ public final class ViewsCommand implements Callable<Integer> {
 
     private void fillOrdinary(LocalCluster node, int partitions)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        say("filling an ordinary topic");
+        log("filling an ordinary topic");
         try (Admin admin = admin(node)) {
             admin.createTopics(List.of(new NewTopic(ORDINARY, partitions, (short) 1)))
                     .all()
                     .get(CALL_SECONDS, TimeUnit.SECONDS);
         }
-        AtomicReference<Exception> failure = new AtomicReference<>();
+        SendFailures failures = new SendFailures();
         byte[] value = new byte[recordBytes];
         try (LoadProducer producer = ClientKind.KAFKA.producer(ProducerSettings.of(node.brokers()))) {
             for (long i = 0; i < all(topics); i++) {
-                producer.send(ORDINARY, LoadProducer.ANY_PARTITION, value, (offset, problem) -> {
-                    if (problem != null) {
-                        failure.compareAndSet(null, problem);
-                    }
-                });
+                producer.send(ORDINARY, LoadProducer.ANY_PARTITION, value, failures);
             }
             producer.flush();
         }
-        if (failure.get() != null) {
-            throw new IOException("cannot fill the ordinary topic", failure.get());
-        }
+        failures.throwIfAny("cannot fill the ordinary topic");
     }
 
     private long all(int ofTopics) {
@@ -292,7 +250,7 @@ public final class ViewsCommand implements Callable<Integer> {
 
     /** Restarts the node to seal all segments, then waits until its set of files stops changing. */
     private void sort(LocalCluster node) throws IOException, InterruptedException {
-        say("waiting until the segments are sorted");
+        log("waiting until the segments are sorted");
         node.stop(NODE);
         node.start();
         String before = "";
@@ -313,7 +271,7 @@ public final class ViewsCommand implements Callable<Integer> {
 
     private double read(LocalCluster node, String what, String topic, int rep)
             throws IOException, InterruptedException {
-        say("reading the " + what + (rep == 0 ? " (warm-up)" : ""));
+        log("reading the " + what + (rep == 0 ? " (warm-up)" : ""));
         ResultLine line = line("braid", what, topics).put("rep", rep);
         double perSecond = new GroupReading(
                         node.bootstrap(), members, consumer -> consumer.subscribe(List.of(topic)), all(topics))
@@ -324,16 +282,11 @@ public final class ViewsCommand implements Callable<Integer> {
         return perSecond;
     }
 
-    private static double median(List<Double> values) {
-        List<Double> inOrder = values.stream().sorted().toList();
-        int middle = inOrder.size() / 2;
-        return inOrder.size() % 2 == 1 ? inOrder.get(middle) : (inOrder.get(middle - 1) + inOrder.get(middle)) / 2;
-    }
-
     private void kafka(LocalCluster node) throws Exception {
+        node.killOnExit().start();
         fill(node, kafkaTopics, true); // Kafka may reject the first writes, so retries must be idempotent.
         for (int rep = 1; rep <= reps; rep++) {
-            say("reading Kafka's topics with a pattern subscription");
+            log("reading Kafka's topics with a pattern subscription");
             ResultLine line = line("kafka", "pattern", kafkaTopics).put("rep", rep);
             new GroupReading(
                             node.bootstrap(),
@@ -355,14 +308,5 @@ public final class ViewsCommand implements Callable<Integer> {
                 .put("recordBytes", recordBytes)
                 .put("members", members)
                 .put("sorted", sorted && broker.equals("braid"));
-    }
-
-    private void say(String what) {
-        spec.commandLine().getErr().println("views: " + what);
-        spec.commandLine().getErr().flush();
-    }
-
-    private void print(ResultLine line) {
-        line.print(spec.commandLine().getOut());
     }
 }

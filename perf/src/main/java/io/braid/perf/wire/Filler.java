@@ -3,6 +3,7 @@ package io.braid.perf.wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,6 +27,7 @@ public final class Filler {
     private static final short VERSION = 12;
 
     private static final int TIMEOUT_MS = 60_000;
+    private static final long RETRY_MS = 100;
 
     private final InetSocketAddress address;
     private final FillPlan plan;
@@ -62,6 +64,29 @@ public final class Filler {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         } finally {
             threads.shutdownNow();
+        }
+    }
+
+    /**
+     * Writes one round, retrying while the broker knows the new partitions but does not accept writes yet.
+     *
+     * @param onRetry called before each retry
+     */
+    public void fillWhenReady(int round, Duration timeout, Runnable onRetry) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                fill(round, 1);
+                return;
+            } catch (IOException e) {
+                boolean retriable =
+                        String.valueOf(e.getMessage()).matches("(?s).*(NOT_LEADER|UNKNOWN_TOPIC|UNKNOWN_SERVER).*");
+                if (!retriable || System.nanoTime() - deadlineNs > 0) {
+                    throw e;
+                }
+            }
+            Thread.sleep(RETRY_MS);
+            onRetry.run();
         }
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.perf.load.SoakSamples.Bounds;
 import io.braid.perf.measure.ClientMemory;
-import io.braid.perf.measure.JsonLine;
 import io.braid.perf.measure.ResultLine;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ class SoakSamplesTest {
 
         samples.putInto(line);
 
-        Map<String, Object> read = JsonLine.parse(line.text());
+        Map<String, Object> read = ResultLine.parse(line.text());
         assertThat(read).containsEntry("samples", 1_000L).containsKeys("clientRssBytes", "clientThreadsGrowth");
         assertThat((List<?>) read.get("clientHeapBytes")).hasSize(100);
         assertThat((List<?>) read.get("sampledAtS")).hasSize(100);

@@ -52,7 +52,7 @@ class LatencyRecorderTest {
         latencies.putInto(line, "ack");
         new LatencyRecorder().putInto(line, "late");
 
-        Map<String, Object> read = JsonLine.parse(line.text());
+        Map<String, Object> read = ResultLine.parse(line.text());
         assertThat(read)
                 .containsKeys("p50Ms", "p90Ms", "p99Ms", "p999Ms", "p9999Ms", "maxMs", "meanMs", "ackP9999Ms")
                 .containsEntry("latencies", 1L)

@@ -27,7 +27,7 @@ class ReceivedSequencesTest {
         "one is duplicated, 0 1 1 2, 3, 1 records repeated",
         "one is repeated later, 0 1 2 0, 3, 1 records repeated",
         "two are swapped, 0 2 1, 3, 1 records repeated",
-        "one is replaced, 0 1 5, 3, differ from those sent",
+        "one is replaced, 0 1 5, 3, the records read differ",
         "one too many, 0 1 2 3, 3, 4 records read of 3"
     })
     void singleWrongRecordIsDetected(String what, String sequences, long sent, String problem) {

@@ -25,7 +25,7 @@ class ResultLineTest {
                 .put("unknown", Double.NaN)
                 .text();
 
-        Map<String, Object> read = JsonLine.parse(text);
+        Map<String, Object> read = ResultLine.parse(text);
 
         assertThat(read.keySet())
                 .containsExactly("workload", "at", "client", "records", "mbPerS", "good", "series", "none", "unknown");
@@ -58,7 +58,7 @@ class ResultLineTest {
     void stringsWithSpecialCharactersRoundTrip() {
         String text = "two\nlines\r\t \"quoted\" back\\slash \u0001 \u00fc \ud83d\ude00";
 
-        assertThat(JsonLine.parse(new ResultLine("w").put("x", text).text())).containsEntry("x", text);
+        assertThat(ResultLine.parse(new ResultLine("w").put("x", text).text())).containsEntry("x", text);
     }
 
     @Test
@@ -70,15 +70,28 @@ class ResultLineTest {
 
     @Test
     void parsesLinesOfOtherTools() {
-        assertThat(JsonLine.parse(" {\"a\": [1, \"x\", null, true], \"b\" : -1.5e3 }"))
+        assertThat(ResultLine.parse(" {\"a\": [1, \"x\", null, true], \"b\" : -1.5e3 }"))
                 .containsEntry("a", Arrays.asList(1L, "x", null, true))
                 .containsEntry("b", -1500.0);
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "{", "[1]", "{'a':}", "{'a':1", "{'a':1}}", "{'a':tru}", "{'a':1-2}", "{'a':[1}", "{a:1}"})
+            strings = {
+                "",
+                "null",
+                "{",
+                "[1]",
+                "{'a':}",
+                "{'a':1",
+                "{'a':1}}",
+                "{'a':tru}",
+                "{'a':1-2}",
+                "{'a':[1}",
+                "{a:1}"
+            })
     void malformedLinesAreRejected(String line) {
-        assertThatThrownBy(() -> JsonLine.parse(line.replace('\'', '"'))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ResultLine.parse(line.replace('\'', '"')))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -16,7 +16,7 @@ class UsageWindowTest {
 
         usage.putInto(line, 1_000_000, 2_000_000_000L);
 
-        Map<String, Object> read = JsonLine.parse(line.text());
+        Map<String, Object> read = ResultLine.parse(line.text());
         assertThat(read)
                 .containsEntry("cpuSecondsPerGb", 2.0)
                 .containsEntry("cpuMicrosPerRecord", 4.0)

@@ -3,7 +3,7 @@ package io.braid.perf.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
-import io.braid.perf.measure.JsonLine;
+import io.braid.perf.measure.ResultLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
@@ -37,7 +37,7 @@ class ProfileCommandTest {
         }
 
         assertThat(code).as(err.toString()).isZero();
-        Map<String, Object> line = JsonLine.parse(out.toString());
+        Map<String, Object> line = ResultLine.parse(out.toString());
         assertThat(line).containsEntry("workload", "profile");
         assertThat((Long) line.get("samples")).isPositive();
         assertThat(line.get("methods")).asInstanceOf(LIST).isNotEmpty();

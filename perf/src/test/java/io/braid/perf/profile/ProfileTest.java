@@ -2,7 +2,6 @@ package io.braid.perf.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.perf.measure.JsonLine;
 import io.braid.perf.measure.ResultLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -48,7 +47,7 @@ class ProfileTest {
         profile.collected("G1New", 6_000_000);
         profile.heapAfterGc(77);
 
-        Map<String, Object> line = JsonLine.parse(
+        Map<String, Object> line = ResultLine.parse(
                 ProfileText.put(profile, 2, 10, new ResultLine("profile")).text());
 
         assertThat(line)

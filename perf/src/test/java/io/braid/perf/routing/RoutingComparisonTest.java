@@ -6,7 +6,6 @@ import io.braid.client.routing.BrokerNode;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
-import io.braid.perf.measure.JsonLine;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +54,7 @@ class RoutingComparisonTest {
                 3);
 
         Map<String, Object> line =
-                JsonLine.parse(comparison.put(new ResultLine("routing")).text());
+                ResultLine.parse(comparison.put(new ResultLine("routing")).text());
         assertThat(line)
                 .containsEntry("way", "watch")
                 .containsEntry("leaderChanges", 2L)

@@ -1,0 +1,41 @@
+package io.braid.perf.measure;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The base class of the tools. Results go to standard output, and progress and tables to standard error. */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
+public abstract class PerfCommand implements Callable<Integer> {
+
+    @Spec
+    protected CommandSpec spec;
+
+    /** Throws a usage error with the message unless the condition holds. */
+    protected final void require(boolean condition, String message) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+
+    protected final void print(ResultLine line) {
+        line.print(out());
+    }
+
+    /** Prints a progress message, prefixed with the name of the command. */
+    protected final void log(String message) {
+        err().println(spec.name() + ": " + message);
+        err().flush();
+    }
+
+    protected final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    protected final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+}

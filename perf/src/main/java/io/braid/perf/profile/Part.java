@@ -1,0 +1,27 @@
+package io.braid.perf.profile;
+
+/** The categories of broker CPU time, in table order. */
+enum Part {
+    RECEIVE("receive"),
+    CHECK("check"),
+    COPY("copy"),
+    PAGES("page allocation"),
+    WRITE_BACK("write-back"),
+    DELETION("deletion"),
+    JIT("JIT"),
+    GC("GC"),
+    SEND("send"),
+    WAKE_UPS("wake-ups"),
+    REST("rest");
+
+    private final String text;
+
+    Part(String text) {
+        this.text = text;
+    }
+
+    /** Returns the name used in tables and result lines. */
+    String text() {
+        return text;
+    }
+}
