@@ -99,7 +99,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
                                     + " acls in a single delete operation.")));
         }
         if (all.isEmpty()) {
-            return CompletableFuture.completedFuture(answer(filters, found, Map.of()));
+            return CompletableFuture.completedFuture(response(filters, found, Map.of()));
         }
         List<AclBinding> ordered = List.copyOf(all);
         return metadata.submit(new Command.AlterAcls(false, ordered)).thenApply(result -> {
@@ -110,7 +110,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
                     errors.put(ordered.get(i), CommandItems.errorOf(items.get(i)));
                 }
             }
-            return answer(filters, found, errors);
+            return response(filters, found, errors);
         });
     }
 
@@ -123,7 +123,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
     }
 
     /** Builds the response, omitting ACLs that another request deleted first. */
-    private static DeleteAclsResponseData answer(
+    private static DeleteAclsResponseData response(
             List<AclBindingFilter> filters, List<List<AclBinding>> found, Map<AclBinding, ApiError> errors) {
         List<DeleteAclsFilterResult> results = new ArrayList<>();
         int next = 0;

@@ -136,7 +136,7 @@ class ClusterHandlersTest {
             cluster.controller.apply(new Command.FenceBroker(2, epoch));
 
             for (short version : ApiKeys.DESCRIBE_CLUSTER.allVersions()) {
-                DescribeClusterResponseData answer = ask(
+                DescribeClusterResponseData answer = describe(
                         version,
                         new DescribeClusterRequestData()
                                 .setIncludeFencedBrokers(version >= 2)
@@ -156,15 +156,15 @@ class ClusterHandlersTest {
 
         @Test
         void rejectsControllerEndpointType() {
-            assertThat(ask(1, new DescribeClusterRequestData().setEndpointType((byte) 2))
+            assertThat(describe(1, new DescribeClusterRequestData().setEndpointType((byte) 2))
                             .errorCode())
                     .isEqualTo(Errors.MISMATCHED_ENDPOINT_TYPE.code());
-            assertThat(ask(1, new DescribeClusterRequestData().setEndpointType((byte) 7))
+            assertThat(describe(1, new DescribeClusterRequestData().setEndpointType((byte) 7))
                             .errorCode())
                     .isEqualTo(Errors.UNSUPPORTED_ENDPOINT_TYPE.code());
         }
 
-        private DescribeClusterResponseData ask(int version, DescribeClusterRequestData request) {
+        private DescribeClusterResponseData describe(int version, DescribeClusterRequestData request) {
             return cluster.send(ApiKeys.DESCRIBE_CLUSTER, version, request);
         }
     }
@@ -175,7 +175,7 @@ class ClusterHandlersTest {
         @Test
         void describesQuorumAsMetadataTopicPartition() {
             for (short version : ApiKeys.DESCRIBE_QUORUM.allVersions()) {
-                DescribeQuorumResponseData answer = ask(version, "__cluster_metadata", 0);
+                DescribeQuorumResponseData answer = describe(version, "__cluster_metadata", 0);
                 DescribeQuorumResponseData.PartitionData partition =
                         answer.topics().get(0).partitions().get(0);
 
@@ -195,9 +195,9 @@ class ClusterHandlersTest {
 
         @Test
         void rejectsOtherPartitions() {
-            assertThat(ask(2, "orders", 0).topics().get(0).partitions().get(0).errorCode())
+            assertThat(describe(2, "orders", 0).topics().get(0).partitions().get(0).errorCode())
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-            assertThat(ask(2, "__cluster_metadata", 1)
+            assertThat(describe(2, "__cluster_metadata", 1)
                             .topics()
                             .get(0)
                             .partitions()
@@ -210,11 +210,11 @@ class ClusterHandlersTest {
         void deniesUnauthorizedCallers() {
             cluster.authorizer = (caller, operation, type, name) -> false;
 
-            assertThat(ask(2, "__cluster_metadata", 0).errorCode())
+            assertThat(describe(2, "__cluster_metadata", 0).errorCode())
                     .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
         }
 
-        private DescribeQuorumResponseData ask(int version, String topic, int partition) {
+        private DescribeQuorumResponseData describe(int version, String topic, int partition) {
             return cluster.send(
                     ApiKeys.DESCRIBE_QUORUM,
                     version,

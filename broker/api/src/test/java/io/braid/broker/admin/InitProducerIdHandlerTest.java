@@ -101,7 +101,7 @@ class InitProducerIdHandlerTest {
             Set<Long> seen = new HashSet<>();
             for (int i = 0; i < 5_000; i++) {
                 CompletableFuture<OptionalLong> id = ids.next();
-                quorum.answerAll();
+                quorum.respondToAll();
                 assertThat(seen.add(id.join().getAsLong())).isTrue();
             }
             assertThat(quorum.asked).isBetween(5, 7);
@@ -111,7 +111,7 @@ class InitProducerIdHandlerTest {
         void blocksArePrefetched() {
             CompletableFuture<OptionalLong> first = ids.next();
             assertThat(first).isNotDone();
-            quorum.answerAll();
+            quorum.respondToAll();
             assertThat(first).isDone();
             for (int i = 0; i < 999; i++) {
                 assertThat(ids.next()).as("id %d", i).isDone();
@@ -127,7 +127,7 @@ class InitProducerIdHandlerTest {
                 waiting.add(ids.next());
             }
             assertThat(quorum.asked).isEqualTo(1);
-            quorum.answerAll();
+            quorum.respondToAll();
             assertThat(waiting).allMatch(CompletableFuture::isDone);
             assertThat(waiting.stream().map(id -> id.join().getAsLong()).toList())
                     .isSorted();
@@ -139,7 +139,7 @@ class InitProducerIdHandlerTest {
             quorum.failOne();
             assertThat(first.join()).isEmpty();
             CompletableFuture<OptionalLong> second = ids.next();
-            quorum.answerAll();
+            quorum.respondToAll();
             assertThat(second.join()).isPresent();
         }
 
@@ -174,7 +174,7 @@ class InitProducerIdHandlerTest {
             return result;
         }
 
-        void answerAll() {
+        void respondToAll() {
             while (!open.isEmpty()) {
                 results.remove();
                 open.remove().run();

@@ -81,7 +81,7 @@ class CreateTopicsHandlerTest {
         assertThat(created.replicationFactor()).isEqualTo((short) 1);
     }
 
-    static Stream<Arguments> unsoundTopics() {
+    static Stream<Arguments> invalidTopics() {
         return Stream.of(
                 row("existing", Errors.TOPIC_ALREADY_EXISTS, "already exists", t -> t.setName("existing")),
                 row("bad name", Errors.INVALID_TOPIC_EXCEPTION, "", t -> t.setName("bad topic!")),
@@ -111,7 +111,7 @@ class CreateTopicsHandlerTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("unsoundTopics")
+    @MethodSource("invalidTopics")
     void rejectsInvalidTopicAndCreatesTheOther(
             String why, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
         cluster.create("existing", 1);
