@@ -57,7 +57,7 @@ class QuotasCommandTest {
             assertThat(run(node, "quotas", "set", "--user", "alice", "--connections", "1")
                             .err())
                     .contains(
-                            "Invalid configuration key connection_creation_rate: a quota of a user or client-id is one of"
+                            "Invalid configuration key connection_creation_rate: the valid keys for a user or client-id are"
                                     + " producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate");
             assertThat(run(node, "quotas", "set", "--produce", "1").code()).isEqualTo(ExitCode.USAGE);
             assertThat(run(node, "quotas", "delete", "--user", "alice").out()).isEqualTo("deleted user=alice\n");

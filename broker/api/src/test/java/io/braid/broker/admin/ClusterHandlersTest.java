@@ -195,7 +195,12 @@ class ClusterHandlersTest {
 
         @Test
         void rejectsOtherPartitions() {
-            assertThat(describe(2, "orders", 0).topics().get(0).partitions().get(0).errorCode())
+            assertThat(describe(2, "orders", 0)
+                            .topics()
+                            .get(0)
+                            .partitions()
+                            .get(0)
+                            .errorCode())
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             assertThat(describe(2, "__cluster_metadata", 1)
                             .topics()
