@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""How long the console takes from a click to the first content, in Debian's chromium with its chromedriver.
+"""Measures the console's time from a click to the first content, using Debian's chromium and chromedriver.
 
-tests/console-times.py [HOST:PORT [TOPIC [GROUP]]]     each page three times, milliseconds; the default is 127.0.0.1:9644
+tests/console-times.py [HOST:PORT [TOPIC [GROUP]]]     loads each page three times and prints milliseconds; the default address is 127.0.0.1:9644
 """
 import json
 import subprocess
@@ -17,18 +17,18 @@ if topic:
 if group:
     PAGES += [(f"#/groups/{group}", "tbody tr")]
 
-# Elsewhere first, so that each page is drawn from nothing.
+# Navigates away first, so that each page renders from scratch.
 CLICK = """
 const [hash, content, done] = arguments;
 location.hash = '#/elsewhere';
 setTimeout(() => {
-  const begun = performance.now();
-  const look = () => {
-    const ms = performance.now() - begun;
-    if (document.querySelector('main ' + content) || ms > 30000) done(ms); else setTimeout(look, 1);
+  const start = performance.now();
+  const poll = () => {
+    const ms = performance.now() - start;
+    if (document.querySelector('main ' + content) || ms > 30000) done(ms); else setTimeout(poll, 1);
   };
   location.hash = hash;
-  look();
+  poll();
 }, 200);
 """
 
@@ -36,8 +36,8 @@ setTimeout(() => {
 def call(method, path, body=None):
     data = None if body is None else json.dumps(body).encode()
     request = urllib.request.Request(base + path, data, {"content-type": "application/json"}, method=method)
-    with urllib.request.urlopen(request) as answer:
-        return json.load(answer)["value"]
+    with urllib.request.urlopen(request) as response:
+        return json.load(response)["value"]
 
 
 driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE, text=True)

@@ -1,8 +1,8 @@
-// 1,000 records through kafkajs: node roundtrip.js HOST:PORT
-// Read back by two consumers of a group, one after the other: the second goes on where the first has committed.
+// Produces and consumes 1,000 records with kafkajs: node roundtrip.js HOST:PORT
+// Two consumers of one group run in sequence, and the second resumes from the offsets that the first committed.
 const { Kafka, CompressionTypes, logLevel } = require('kafkajs')
 
-// Reads until the group has `count` more records, commits them, and leaves.
+// Consumes `count` records, commits their offsets and leaves the group.
 const consume = async (kafka, groupId, topic, count) => {
   const consumer = kafka.consumer({ groupId })
   const got = []

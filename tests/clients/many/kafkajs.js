@@ -11,10 +11,10 @@ const kafka = new Kafka({ clientId: 'many', brokers: [boot], logLevel: logLevel.
 const write = async () => {
   const producer = kafka.producer()
   await producer.connect()
-  const places = Array.from({ length: records }, (_, i) => i * Math.floor(count / records))
+  const indexes = Array.from({ length: records }, (_, i) => i * Math.floor(count / records))
   const topicMessages = wide
-    ? [{ topic: prefix, messages: places.map(partition => ({ partition, value: 'value' })) }]
-    : places.map(at => ({ topic: prefix + '-' + at, messages: [{ partition: 0, value: 'value' }] }))
+    ? [{ topic: prefix, messages: indexes.map(partition => ({ partition, value: 'value' })) }]
+    : indexes.map(at => ({ topic: prefix + '-' + at, messages: [{ partition: 0, value: 'value' }] }))
   await producer.sendBatch({ topicMessages })
 }
 

@@ -1,10 +1,10 @@
-/** Begins: the frame around all pages, and which page belongs to an address. */
+/** The entry point: the layout shared by all pages, and the routing table. */
 import { a, component, div, header, img, main, nav, render, button, useEffect, useRef, useState } from './core/elements.js';
-import { link, useAddress } from './core/address.js';
-import { onReach } from './core/api.js';
-import { Find } from './parts/find.js';
-import { Keys } from './parts/keys.js';
-import { Notes } from './parts/notes.js';
+import { link, useRoute } from './core/router.js';
+import { onReachabilityChange } from './core/api.js';
+import { Search } from './parts/search.js';
+import { Shortcuts } from './parts/shortcuts.js';
+import { Toasts } from './parts/toast.js';
 import { ThemeButton } from './parts/theme-button.js';
 import { Overview } from './pages/overview.js';
 import { Topics } from './pages/topics.js';
@@ -15,14 +15,16 @@ import { Shards } from './pages/shards.js';
 import { Configuration } from './pages/configuration.js';
 import { Empty } from './parts/states.js';
 
+/** @type {[title: string, parts: string[]][]} */
 const SECTIONS = [
   ['Overview', []],
   ['Topics', ['topics']],
-  ['Groups', ['groups']],
+  ['Consumer groups', ['groups']],
   ['Shards', ['shards']],
   ['Configuration', ['configuration']],
 ];
 
+/** @param {import('./core/router.js').Route} route */
 function page({ parts, query }) {
   const [section, name] = parts;
   switch (section) {
@@ -37,53 +39,54 @@ function page({ parts, query }) {
     case 'configuration':
       return Configuration({ query });
     default:
-      return Empty({ title: 'There is no such page', children: a({ href: link([]) }, 'To the overview') });
+      return Empty({ title: 'Page not found', children: a({ href: link([]) }, 'Go to the overview') });
   }
 }
 
-/** Says so once, for all parts of a page that wait. */
-const Unreachable = component(() => {
-  const [gone, setGone] = useState(false);
-  useEffect(() => onReach((answers) => setGone(!answers)), []);
-  return div({ role: 'status' }, gone && div({ class: 'gone' }, 'This node does not answer. The page goes on by itself when it does.'));
+/** One banner for the whole page, instead of an error in each component. */
+const OfflineBanner = component(() => {
+  const [offline, setOffline] = useState(false);
+  useEffect(() => onReachabilityChange((reachable) => setOffline(!reachable)), []);
+  return div({ role: 'status' }, offline && div({ class: 'offline' }, 'This node is not responding. The page will reconnect automatically.'));
 });
 
-const Frame = component(() => {
-  const address = useAddress();
-  const [keys, showKeys] = useState(false);
-  const content = useRef();
-  const where = address.parts.join('/');
-  const first = useRef(true);
+const Layout = component(() => {
+  const route = useRoute();
+  const [shortcutsOpen, setShortcutsOpen] = useState(false);
+  /** @type {Ui.Ref<HTMLElement>} */
+  const content = useRef(null);
+  const path = route.parts.join('/');
+  const isFirstPage = useRef(true);
   useEffect(() => {
-    const heading = content.current.querySelector('h1');
+    const heading = content.current?.querySelector('h1');
     document.title = [heading?.textContent, 'Braid'].filter(Boolean).join(' · ');
-    if (!first.current) {
+    if (!isFirstPage.current) {
       scrollTo(0, 0);
       heading?.focus({ preventScroll: true });
     }
-    first.current = false;
-  }, [where]);
+    isFirstPage.current = false;
+  }, [path]);
   return [
-    button({ type: 'button', class: 'skip', onClick: () => content.current.focus() }, 'To the content'),
+    button({ type: 'button', class: 'skip', onClick: () => content.current?.focus() }, 'Skip to content'),
     header(
       { class: 'head' },
       a({ class: 'brand', href: link([]) }, img({ src: 'icon.svg', alt: '', width: 22, height: 22 }), 'Braid'),
       nav(
         { 'aria-label': 'Sections' },
-        SECTIONS.map(([title, parts]) => a({ href: link(parts), 'aria-current': address.parts[0] === parts[0] ? 'page' : undefined }, title)),
+        SECTIONS.map(([title, parts]) => a({ href: link(parts), 'aria-current': route.parts[0] === parts[0] ? 'page' : undefined }, title)),
       ),
-      Find(),
+      Search(),
       div(
         { class: 'tools' },
         ThemeButton(),
-        button({ type: 'button', class: 'quiet', 'aria-label': 'List of keys', title: 'Keys (?)', onClick: () => showKeys(true) }, '?'),
+        button({ type: 'button', class: 'quiet', 'aria-label': 'Keyboard shortcuts', title: 'Keyboard shortcuts (?)', onClick: () => setShortcutsOpen(true) }, '?'),
       ),
     ),
-    Unreachable(),
-    main({ ref: content, tabIndex: -1 }, page(address)),
-    Notes(),
-    Keys({ shown: keys, show: showKeys }),
+    OfflineBanner(),
+    main({ ref: content, tabIndex: -1 }, page(route)),
+    Toasts(),
+    Shortcuts({ open: shortcutsOpen, setOpen: setShortcutsOpen }),
   ];
 });
 
-render(Frame(), document.getElementById('console'));
+render(Layout(), /** @type {HTMLElement} */ (document.getElementById('console')));

@@ -1,10 +1,10 @@
-// Runs before the page is drawn, so that a chosen theme does not flash in the other one first.
+// Applies the saved theme before the first paint, to avoid a flash of the wrong theme.
 (() => {
   let theme;
   try {
     theme = localStorage.getItem('braid.theme');
   } catch {
-    // A browser that keeps nothing shows the system's theme.
+    // Storage is unavailable, so the system theme applies.
   }
   if (theme === 'light' || theme === 'dark') {
     document.documentElement.dataset.theme = theme;

@@ -1,79 +1,99 @@
-/** Requests to /v1 of the node that served this page. */
-import { search } from './address.js';
+/** Requests to the REST API of the node that served this page. */
+import { queryString } from './router.js';
 import { sentence } from './format.js';
 
-const PATIENCE_MS = 50_000; // the node gives up earlier, and says why
+const TIMEOUT_MS = 50_000; // longer than the node's own timeout, whose error is more informative
 
-/** Why something was not done, in words for people. */
+/** A failed request or invalid input, with a message for the user. */
 export class Failure extends Error {
-  constructor(message, { status = 0, code = '', details = {} } = {}) {
+  /**
+   * @param {string} message
+   * @param {number} status the HTTP status, or 0 if there was no response
+   */
+  constructor(message, status = 0) {
     super(message);
     this.status = status;
-    this.code = code;
-    this.details = details;
   }
 
-  /** Whether nobody answered. */
-  get unreachable() {
-    return this.status === 0;
-  }
-
-  /** Whether the same request may succeed a little later. */
-  get passing() {
+  /** Whether the same request may succeed later. */
+  get retriable() {
     return this.status === 0 || this.status === 429 || this.status >= 500;
   }
 }
 
-const listeners = new Set();
-let reachable = true;
+/**
+ * Converts a caught value to a Failure. Unexpected errors are not retriable.
+ * @param {unknown} error
+ */
+export const toFailure = (error) => (error instanceof Failure ? error : new Failure(error instanceof Error ? error.message : String(error), 400));
 
-/** Calls `listener(boolean)` when the node stops to answer, and when it answers again. */
-export function onReach(listener) {
+/** @type {Set<(reachable: boolean) => void>} */
+const listeners = new Set();
+let wasReachable = true;
+
+/**
+ * Calls the listener when the node stops or resumes responding. Returns a function that unsubscribes.
+ * @param {(reachable: boolean) => void} listener
+ */
+export function onReachabilityChange(listener) {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
-export function reached(answers) {
-  if (answers !== reachable) {
-    reachable = answers;
-    listeners.forEach((listener) => listener(answers));
+/** @param {boolean} reachable */
+export function setReachable(reachable) {
+  if (reachable !== wasReachable) {
+    wasReachable = reachable;
+    listeners.forEach((listener) => listener(reachable));
   }
 }
 
-/** `url(['topics', 'a/b'], { limit: 5 })` is `v1/topics/a%2Fb?limit=5`, relative to the page, which may be below a proxy's path prefix. */
-export const url = (parts, query = {}) => `v1/${parts.map(encodeURIComponent).join('/')}${search(query)}`;
+/**
+ * `url(['topics', 'a/b'], { limit: 5 })` returns `v1/topics/a%2Fb?limit=5`. The URL is relative, because a proxy may serve the page under a path prefix.
+ * @type {(parts: string[], query?: Ui.Params) => string}
+ */
+export const url = (parts, query = {}) => `v1/${parts.map(encodeURIComponent).join('/')}${queryString(query)}`;
 
-export async function call(method, path, { body, signal, headers = {} } = {}) {
-  const end = AbortSignal.timeout(PATIENCE_MS);
+/**
+ * Sends a request and returns the JSON response, or throws a Failure.
+ * @template T
+ * @param {'GET' | 'POST' | 'PATCH' | 'DELETE'} method
+ * @param {string} path
+ * @param {{ body?: object, signal?: AbortSignal }} options
+ * @returns {Promise<T>}
+ */
+export async function call(method, path, { body, signal } = {}) {
+  const timeout = AbortSignal.timeout(TIMEOUT_MS);
   let response;
   let text;
   try {
     response = await fetch(path, {
       method,
-      headers: { Accept: 'application/json', ...(body === undefined ? {} : { 'Content-Type': 'application/json' }), ...headers },
+      headers: { Accept: 'application/json', ...(body === undefined ? {} : { 'Content-Type': 'application/json' }) },
       body: body === undefined ? undefined : JSON.stringify(body),
-      signal: signal && AbortSignal.any ? AbortSignal.any([signal, end]) : (signal ?? end),
+      signal: signal && AbortSignal.any ? AbortSignal.any([signal, timeout]) : (signal ?? timeout),
     });
     text = await response.text();
   } catch {
     if (signal?.aborted) {
-      throw new Failure('given up');
+      throw new Failure('The request was canceled.');
     }
-    reached(false);
-    throw new Failure('The node does not answer.');
+    setReachable(false);
+    throw new Failure('The node is not responding.');
   }
-  reached(true);
-  const answer = parsed(text);
+  setReachable(true);
+  const json = parseJson(text);
   if (!response.ok) {
-    const { message, code, ...details } = answer?.error ?? {};
-    throw new Failure(sentence(message ?? `The node answered with status ${response.status}.`), { status: response.status, code, details });
+    throw new Failure(sentence(json?.error?.message ?? `The node responded with status ${response.status}.`), response.status);
   }
-  return answer;
+  return json;
 }
 
+/** @type {<T>(path: string, signal?: AbortSignal) => Promise<T>} */
 export const get = (path, signal) => call('GET', path, { signal });
 
-function parsed(text) {
+/** @param {string} text */
+function parseJson(text) {
   try {
     return text === '' ? undefined : JSON.parse(text);
   } catch {

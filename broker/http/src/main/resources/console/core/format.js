@@ -1,65 +1,98 @@
-/** Numbers, sizes and times as people read them. Pure. */
-const whole = new Intl.NumberFormat('en');
-const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
-const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-export const NOTHING = '–';
+/** Formats numbers, sizes and times for display. Pure. */
 
-export const count = (number) => (Number.isFinite(number) ? whole.format(number) : NOTHING);
+/** @typedef {number | null | undefined} OptionalNumber */
 
-/** 12.3K rather than 12,345. */
-export const about = (number) => (Number.isFinite(number) ? compact.format(number) : NOTHING);
+const fullFormat = new Intl.NumberFormat('en');
+const compactFormat = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
+const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
+const UNKNOWN = '–';
 
-/** `many(1, 'topic')` is "1 topic", `many(2, 'topic')` "2 topics". */
-export const many = (number, noun, plural = `${noun}s`) => `${count(number)} ${number === 1 ? noun : plural}`;
+/**
+ * @param {OptionalNumber} value
+ * @returns {value is number}
+ */
+export const isNumber = (value) => Number.isFinite(value);
 
+/** @param {OptionalNumber} number */
+export const count = (number) => (isNumber(number) ? fullFormat.format(number) : UNKNOWN);
+
+/**
+ * Formats 12,345 as "12.3K".
+ * @param {OptionalNumber} number
+ */
+export const compact = (number) => (isNumber(number) ? compactFormat.format(number) : UNKNOWN);
+
+/**
+ * Formats a count with its noun: "1 topic", "2 topics".
+ * @type {(number: OptionalNumber, noun: string) => string}
+ */
+export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
+
+/** @param {OptionalNumber} number */
 export function bytes(number) {
-  if (!Number.isFinite(number)) {
-    return NOTHING;
+  if (!isNumber(number)) {
+    return UNKNOWN;
   }
-  const unit = number < 1024 ? 0 : Math.min(UNITS.length - 1, Math.floor(Math.log2(number) / 10));
+  const unit = number < 1024 ? 0 : Math.min(SIZE_UNITS.length - 1, Math.floor(Math.log2(number) / 10));
   const value = number / 1024 ** unit;
-  return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${UNITS[unit]}`;
+  return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${SIZE_UNITS[unit]}`;
 }
 
-export const rate = (number) => (Number.isFinite(number) ? `${bytes(number)}/s` : NOTHING);
+/** @param {OptionalNumber} number */
+export const rate = (number) => (isNumber(number) ? `${bytes(number)}/s` : UNKNOWN);
 
-const STEPS = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000], ['s', 1000]];
+/** @type {[unit: string, ms: number][]} */
+const TIME_UNITS = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000], ['s', 1000]];
 
-/** The two largest units: "3 min 5 s". */
+/**
+ * Formats a duration with its two largest units: "3 min 5 s".
+ * @param {OptionalNumber} ms
+ */
 export function duration(ms) {
-  if (!Number.isFinite(ms)) {
-    return NOTHING;
+  if (!isNumber(ms)) {
+    return UNKNOWN;
   }
-  const first = STEPS.findIndex(([, step]) => ms >= step);
+  const first = TIME_UNITS.findIndex(([, step]) => ms >= step);
   if (first < 0) {
     return `${ms < 10 && ms % 1 !== 0 ? ms.toFixed(1) : Math.round(ms)} ms`;
   }
-  const [unit, step] = STEPS[first];
-  const [nextUnit, nextStep] = STEPS[first + 1] ?? [];
+  const [unit, step] = TIME_UNITS[first];
+  const [nextUnit, nextStep] = TIME_UNITS[first + 1] ?? [];
   const rest = nextStep ? Math.floor((ms % step) / nextStep) : 0;
   return `${Math.floor(ms / step)} ${unit}${rest > 0 ? ` ${rest} ${nextUnit}` : ''}`;
 }
 
-const two = (number) => String(number).padStart(2, '0');
+/** @param {number} number */
+const twoDigits = (number) => String(number).padStart(2, '0');
 
+// Dates and times use the browser's time zone.
+
+/** @param {number} ms */
 export const day = (ms) => {
-  const at = new Date(ms);
-  return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
+  const date = new Date(ms);
+  return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;
 };
 
+/** @param {number} ms */
 export const clock = (ms) => {
-  const at = new Date(ms);
-  return `${two(at.getHours())}:${two(at.getMinutes())}`;
+  const date = new Date(ms);
+  return `${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}`;
 };
 
-/** The same to the second. */
-export const clockSeconds = (ms) => `${clock(ms)}:${two(new Date(ms).getSeconds())}`;
+/** @param {number} ms */
+export const clockSeconds = (ms) => `${clock(ms)}:${twoDigits(new Date(ms).getSeconds())}`;
 
-/** To the millisecond, in the reader's time zone. */
-export const moment = (ms) => `${clockSeconds(ms)}.${String(new Date(ms).getMilliseconds()).padStart(3, '0')}`;
+/** @param {number} ms */
+export const clockMillis = (ms) => `${clockSeconds(ms)}.${String(new Date(ms).getMilliseconds()).padStart(3, '0')}`;
 
-/** With the day, unless that is today. */
-export const when = (ms, nowMs = Date.now()) => (day(ms) === day(nowMs) ? moment(ms) : `${day(ms)} ${moment(ms)}`);
+/**
+ * Formats a timestamp, omitting the date if it is today.
+ * @param {number} ms
+ */
+export const timestamp = (ms) => (day(ms) === day(Date.now()) ? clockMillis(ms) : `${day(ms)} ${clockMillis(ms)}`);
 
-/** What the node says begins small and has no full stop. */
+/**
+ * Capitalizes a message from the node and ends it with a period.
+ * @param {string} text
+ */
 export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?…]$/.test(text) ? '' : '.');

@@ -1,10 +1,13 @@
-/** Indents JSON without reading its values, so that a number of 20 digits keeps them all. Pure. */
+/** Indents JSON token by token, so that large numbers keep their precision. Pure. */
 
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/y;
 const SPACE = /\s*/y;
 
-/** The text with a line for each member, or undefined when it is no JSON object or list. */
-export function indented(text) {
+/**
+ * Returns the text with one member per line, or undefined if it is not a JSON object or array.
+ * @param {string} text
+ */
+export function indentJson(text) {
   if (!/^\s*[{[]/.test(text)) {
     return undefined;
   }
@@ -13,6 +16,7 @@ export function indented(text) {
   } catch {
     return undefined;
   }
+  /** @type {string[]} */
   const out = [];
   let depth = 0;
   let opened = false;

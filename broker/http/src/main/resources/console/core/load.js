@@ -1,64 +1,79 @@
-/** What a page shows from /v1, kept fresh while somebody looks at it. */
-import { get } from './api.js';
+/** Loads data from the REST API, and refreshes it while the browser tab is visible. */
+import { get, toFailure } from './api.js';
 import { useEffect, useState } from './elements.js';
+
+/** @import { Failure } from './api.js' */
+
+/**
+ * @template T
+ * @typedef {{ data?: T, failure?: Failure, reload: () => void }} Loaded
+ */
 
 const RETRY_MS = 2000;
 
-const looked = () =>
+/** @returns {Promise<void>} */
+const whenVisible = () =>
   new Promise((resolve) => {
     if (!document.hidden) {
       resolve();
       return;
     }
-    const look = () => {
+    const check = () => {
       if (!document.hidden) {
-        document.removeEventListener('visibilitychange', look);
+        document.removeEventListener('visibilitychange', check);
         resolve();
       }
     };
-    document.addEventListener('visibilitychange', look);
+    document.addEventListener('visibilitychange', check);
   });
 
 /**
- * Loads `path`, again every `everyMs` if that is given, and again after a failure that may pass, over which what was loaded stays.
- * Gives `{ data, failure, reload }`; nothing is asked when `path` is empty.
+ * Loads a resource. After a retriable failure, it keeps the previous data and retries.
+ * @template T
+ * @param {string | undefined} path the resource, or undefined to load nothing
+ * @param {number} refreshMs the refresh interval, or 0 to load once
+ * @returns {Loaded<T>}
  */
-export function useLoad(path, everyMs = 0) {
-  const [state, setState] = useState({});
-  const [turn, setTurn] = useState(0);
+export function useLoad(path, refreshMs = 0) {
+  const [state, setState] = useState(/** @type {{ path?: string, data?: T, failure?: Failure }} */ ({}));
+  const [reloads, setReloads] = useState(0);
   useEffect(() => {
     if (!path) {
       return undefined;
     }
-    const given = new AbortController();
+    const controller = new AbortController();
+    /** @type {number | undefined} */
     let timer;
-    const later = (ms) => {
-      timer = setTimeout(() => looked().then(() => !given.signal.aborted && load()), ms);
+    /** @param {number} ms */
+    const schedule = (ms) => {
+      timer = setTimeout(() => whenVisible().then(() => (controller.signal.aborted ? undefined : load())), ms);
     };
     const load = async () => {
       try {
-        const data = await get(path, given.signal);
-        if (!given.signal.aborted) {
+        /** @type {T} */
+        const data = await get(path, controller.signal);
+        if (!controller.signal.aborted) {
           setState({ path, data });
-          if (everyMs > 0) {
-            later(everyMs);
+          if (refreshMs > 0) {
+            schedule(refreshMs);
           }
         }
-      } catch (failure) {
-        if (!given.signal.aborted) {
-          setState((old) => ({ path, data: failure.passing && old.path === path ? old.data : undefined, failure }));
-          if (failure.passing) {
-            later(RETRY_MS);
+      } catch (error) {
+        if (!controller.signal.aborted) {
+          const failure = toFailure(error);
+          setState((old) => ({ path, data: failure.retriable && old.path === path ? old.data : undefined, failure }));
+          if (failure.retriable) {
+            schedule(RETRY_MS);
           }
         }
       }
     };
     load();
     return () => {
-      given.abort();
+      controller.abort();
       clearTimeout(timer);
     };
-  }, [path, everyMs, turn]);
+  }, [path, refreshMs, reloads]);
   const { data, failure } = state.path === path ? state : {};
-  return { data, failure, reload: () => setTurn((old) => old + 1) };
+  return { data, failure, reload: () => setReloads((old) => old + 1) };
 }

@@ -1,57 +1,60 @@
-/** The form for a new topic, or a view of many. */
+/** The form that creates a topic or a view. */
 import { code, component, input, label, option, p, select, textarea, useState } from '../core/elements.js';
-import { link, replace } from '../core/address.js';
+import { link, replace } from '../core/router.js';
 import { call, Failure, url } from '../core/api.js';
-import { note } from '../parts/notes.js';
-import { Question } from '../parts/sheet.js';
+import { optionalNumber } from '../core/form.js';
+import { toast } from '../parts/toast.js';
+import { FormDialog } from '../parts/dialog.js';
 
-/** Lines of `key=value`. */
-export function readSettings(text) {
+/**
+ * Parses lines of the form `key=value`.
+ * @param {string} text
+ */
+function parseSettings(text) {
   const lines = text.split('\n').map((line) => line.trim()).filter(Boolean);
-  const wrong = lines.find((line) => !/^[^=\s]+\s*=/.test(line));
-  if (wrong !== undefined) {
-    throw new Failure(`“${wrong}” is not a setting such as retention.ms=86400000.`, { status: 400 });
+  const invalid = lines.find((line) => !/^[^=\s]+\s*=/.test(line));
+  if (invalid !== undefined) {
+    throw new Failure(`“${invalid}” is not a valid setting. Use key=value, such as retention.ms=86400000.`, 400);
   }
   return Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]));
 }
 
-const number = (text) => (text === '' ? undefined : Number(text));
-
-export const CreateTopic = component(({ prefix, onClose }) => {
+export const CreateTopic = component((/** @type {{ prefix: string, onClose: () => void }} */ { prefix, onClose }) => {
   const [kind, setKind] = useState('topic');
+  /** @param {Record<string, string>} fields */
   const create = async (fields) => {
-    const name = fields.get('name').trim();
+    const name = fields.name.trim();
     const body =
       kind === 'view'
-        ? { name, viewOf: fields.get('viewOf').trim() }
+        ? { name, viewOf: fields.viewOf.trim() }
         : {
             name,
-            partitions: number(fields.get('partitions')),
-            replicationFactor: number(fields.get('replicationFactor')),
-            settings: readSettings(fields.get('settings')),
+            partitions: optionalNumber(fields.partitions),
+            replicationFactor: optionalNumber(fields.replicationFactor),
+            settings: parseSettings(fields.settings),
           };
     await call('POST', url(['topics']), { body });
-    note(`${name} was created.`);
+    toast(`${name} was created.`);
     replace(link(['topics', name]));
   };
-  return Question(
-    { title: 'Create a topic', label: 'Create', act: create, onClose },
+  return FormDialog(
+    { title: 'Create topic', label: 'Create', onSubmit: create, onClose },
     label('Name', input({ name: 'name', required: true, maxLength: 249, defaultValue: prefix, spellcheck: false, autocomplete: 'off' })),
     label(
-      'Kind',
+      'Type',
       select(
-        { value: kind, onChange: (event) => setKind(event.target.value) },
-        option({ value: 'topic' }, 'stores records'),
-        option({ value: 'view' }, 'shows all topics whose names begin alike'),
+        { value: kind, onChange: (event) => setKind(event.currentTarget.value) },
+        option({ value: 'topic' }, 'Topic: stores records'),
+        option({ value: 'view' }, 'View: combines all topics with a name prefix'),
       ),
     ),
     kind === 'view'
-      ? label('Names that begin with', input({ name: 'viewOf', defaultValue: prefix, spellcheck: false, autocomplete: 'off' }))
+      ? label('Topic name prefix', input({ name: 'viewOf', defaultValue: prefix, spellcheck: false, autocomplete: 'off' }))
       : [
-          label('Partitions', input({ name: 'partitions', type: 'number', min: 1, placeholder: 'as configured' })),
-          label('Replicas', input({ name: 'replicationFactor', type: 'number', min: 1, placeholder: 'as configured' })),
-          label('Settings, one a line', textarea({ name: 'settings', rows: 3, spellcheck: false, placeholder: 'retention.ms=86400000' })),
+          label('Partitions', input({ name: 'partitions', type: 'number', min: 1, placeholder: 'cluster default' })),
+          label('Replication factor', input({ name: 'replicationFactor', type: 'number', min: 1, placeholder: 'cluster default' })),
+          label('Settings, one per line', textarea({ name: 'settings', rows: 3, spellcheck: false, placeholder: 'retention.ms=86400000' })),
         ],
-    p({ class: 'hint' }, 'The same in a terminal: ', code(`bin/braid topics create NAME${kind === 'view' ? ' --view-of PREFIX' : ''}`)),
+    p({ class: 'hint' }, 'From the command line: ', code(`bin/braid topics create NAME${kind === 'view' ? ' --view-of PREFIX' : ''}`)),
   );
 });

@@ -1,132 +1,143 @@
-/** One group: how far behind it is, who reads what, and where somebody stands still. */
+/** One consumer group: its lag, members and stalled partitions. */
 import { a, button, component, div, h1, h2, li, p, section, span, strong, ul, useMemo } from '../core/elements.js';
-import { close, go, link, replace } from '../core/address.js';
+import { close, go, link, replace } from '../core/router.js';
 import { call, url } from '../core/api.js';
-import { count, duration, many } from '../core/format.js';
+import { count, duration, plural } from '../core/format.js';
 import { useLoad } from '../core/load.js';
-import { standing } from '../core/progress.js';
+import { trackStalls } from '../core/stalls.js';
 import { Chart } from '../parts/chart.js';
-import { note } from '../parts/notes.js';
-import { Question } from '../parts/sheet.js';
+import { toast } from '../parts/toast.js';
+import { FormDialog } from '../parts/dialog.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Pager, Table } from '../parts/table.js';
 import { stateOf } from './groups.js';
 import { ResetOffsets } from './reset-offsets.js';
 
-const FRESH_MS = 5000;
-const STILL_MS = 20_000; // members commit every 5 s, usually
-const OLD_MS = 60_000;
+/** @import { Loaded } from '../core/load.js' */
+/** @typedef {(partition: Api.GroupPartition) => number} StalledMs */
 
+const REFRESH_MS = 5000;
+const STALL_THRESHOLD_MS = 20_000; // consumers commit every 5 s by default
+const HIGH_LAG_MS = 60_000;
+const MAX_LISTED_STALLS = 5;
+
+/** @param {{ group: Api.Group, onClose: () => void }} props */
 const DeleteGroup = ({ group, onClose }) =>
-  Question(
+  FormDialog(
     {
-      title: 'Delete this group?',
-      label: 'Delete it',
+      title: 'Delete this consumer group?',
+      label: 'Delete group',
       danger: true,
       onClose,
-      act: async () => {
+      onSubmit: async () => {
         await call('DELETE', url(['groups', group.id]));
-        note(`${group.id} was deleted.`);
+        toast(`${group.id} was deleted.`);
         replace(link(['groups']));
       },
     },
     p(strong({ class: 'name', dir: 'auto' }, group.id)),
-    p('How far it has read is forgotten: whoever reads under this name again begins anew. No record is lost.'),
+    p('This deletes the committed offsets of the group, so consumers that reuse its id start as a new group. No records are deleted.'),
   );
 
-/** The record that is read next. */
-const record = ({ topic, partition, committed = 0 }) => link(['topics', topic], { partition, from: committed, record: `${partition}:${committed}` });
+/** @param {Api.GroupPartition} partition */
+const nextRecordLink = ({ topic, partition, committed = 0 }) => link(['topics', topic], { partition, from: committed, record: `${partition}:${committed}` });
 
-const Standing = ({ partitions, stillMs, members }) => {
+/** @param {{ group: Api.Group, stalledMs: StalledMs }} props */
+const Stalls = ({ group: { partitions, members }, stalledMs }) => {
+  /** @param {string} id */
   const clientOf = (id) => members.find((member) => member.id === id)?.clientId ?? id;
-  const standing = partitions.filter((one) => stillMs(one) >= STILL_MS);
+  const stalled = partitions.filter((row) => stalledMs(row) >= STALL_THRESHOLD_MS);
   return (
-    standing.length > 0 &&
+    stalled.length > 0 &&
     section(
-      { class: 'attention', 'aria-label': 'What stands still' },
+      { class: 'attention', 'aria-label': 'Stalled partitions' },
       ul(
-        standing.slice(0, 5).map((one) =>
+        stalled.slice(0, MAX_LISTED_STALLS).map((row) =>
           li(
             { class: 'warning' },
-            strong(`${one.topic}, partition ${one.partition}, stands still`),
+            strong(`Partition ${row.partition} of ${row.topic} is stalled`),
             p(
-              `For ${duration(stillMs(one))}, with ${many(one.lag, 'record')} to read, `,
-              one.member ? ['read by ', span({ dir: 'auto' }, clientOf(one.member)), '.'] : 'and no member reads it.',
+              `No progress for ${duration(stalledMs(row))}, with a lag of ${plural(row.lag, 'record')}. `,
+              row.member ? ['The partition is assigned to ', span({ dir: 'auto' }, clientOf(row.member)), '.'] : 'The partition is not assigned to a member.',
             ),
-            p({ class: 'action' }, a({ href: record(one) }, 'See the record that is next'), one.member ? ', and what the log of that member says about it.' : '. Start a member to go on.'),
+            p({ class: 'action' }, a({ href: nextRecordLink(row) }, 'View the next record'), row.member ? " and check that consumer's log." : '. Start a consumer to resume.'),
           ),
         ),
       ),
-      standing.length > 5 && p(`And ${many(standing.length - 5, 'more partition')}.`),
+      stalled.length > MAX_LISTED_STALLS && p(`And ${plural(stalled.length - MAX_LISTED_STALLS, 'more partition')}.`),
     )
   );
 };
 
-const Lag = ({ from, stepMs, lag }) =>
-  lag.length > 1 && section({ class: 'charts' }, Chart({ title: 'Records to read', format: count, fromMs: from, stepMs, series: [{ name: 'lag', values: lag }] }));
+/** @param {Api.Group['history']} history */
+const LagChart = ({ from, stepMs, lag }) =>
+  lag.length > 1 && section({ class: 'charts' }, Chart({ title: 'Lag', format: count, fromMs: from, stepMs, series: [{ name: 'records', values: lag }] }));
 
+/** @param {Api.Group} group */
 const Members = ({ members }) =>
   section(
     h2('Members'),
     members.length === 0
-      ? p({ class: 'hint' }, 'None reads at the moment.')
+      ? p({ class: 'hint' }, 'The group has no active members.')
       : Table({
           label: 'Members',
           rows: members,
           keyOf: ({ id }) => id,
           columns: [
-            { title: 'Client', kind: 'name', cell: ({ clientId }) => span({ dir: 'auto' }, clientId || '(no name)') },
+            { title: 'Client ID', kind: 'name', cell: ({ clientId }) => span({ dir: 'auto' }, clientId || '(empty)') },
             { title: 'Host', kind: 'name', cell: ({ host }) => host.replace(/^\//, '') },
-            { title: 'Partitions', kind: 'number', cell: ({ partitions }) => count(Array.isArray(partitions) ? partitions.length : partitions) },
-            { title: 'Member', kind: 'name wide', cell: ({ id }) => id },
+            { title: 'Partitions', kind: 'number', cell: ({ partitions }) => count(partitions) },
+            { title: 'Member ID', kind: 'name wide', cell: ({ id }) => id },
           ],
         }),
   );
 
-const Offsets = ({ group, stillMs, after }) =>
+/** @param {{ group: Api.Group, stalledMs: StalledMs, after?: string }} props */
+const Offsets = ({ group, stalledMs, after }) =>
   section(
     h2('Partitions'),
     group.partitions.length === 0 && !after
-      ? Empty({ title: 'The group has committed nothing yet' })
+      ? Empty({ title: 'The group has no committed offsets' })
       : [
           Table({
             label: 'Partitions',
             rows: group.partitions,
             keyOf: ({ topic, partition }) => `${topic}:${partition}`,
-            classOf: (one) => (stillMs(one) >= STILL_MS ? 'off' : ''),
+            classOf: (row) => (stalledMs(row) >= STALL_THRESHOLD_MS ? 'warning' : ''),
             columns: [
-              { title: 'Partition', kind: 'name', cell: (one) => a({ href: link(['topics', one.topic], { partition: one.partition }) }, `${one.topic}:${one.partition}`) },
-              { title: 'Read up to', kind: 'number', cell: ({ committed }) => count(committed) },
-              { title: 'End', kind: 'number wide', cell: ({ end }) => count(end) },
-              { title: 'To read', kind: 'number', cell: ({ lag }) => count(lag) },
-              { title: 'Behind', kind: 'number', cell: ({ lagMs }) => (lagMs > 0 ? span({ class: lagMs > OLD_MS ? 'late' : '' }, duration(lagMs)) : '–') },
+              { title: 'Partition', kind: 'name', cell: ({ topic, partition }) => a({ href: link(['topics', topic], { partition }) }, `${topic}:${partition}`) },
+              { title: 'Current offset', kind: 'number', cell: ({ committed }) => count(committed) },
+              { title: 'End offset', kind: 'number wide', cell: ({ end }) => count(end) },
+              { title: 'Lag', kind: 'number', cell: ({ lag }) => count(lag) },
+              { title: 'Time lag', kind: 'number', cell: ({ lagMs }) => (lagMs ? span({ class: lagMs > HIGH_LAG_MS ? 'late' : '' }, duration(lagMs)) : '–') },
             ],
           }),
           Pager({ parts: ['groups', group.id], query: { after }, next: group.next }),
         ],
   );
 
-const Content = component(({ group, after }) => {
-  const stillMs = useMemo(() => standing(`${group.id} ${after ?? ''}`, group.partitions, Date.now()), [group]);
+const Details = component((/** @type {{ group: Api.Group, after?: string }} */ { group, after }) => {
+  const stalledMs = useMemo(() => trackStalls(`${group.id} ${after ?? ''}`, group.partitions, Date.now()), [group]);
   return [
     p(
       { class: 'facts' },
-      span({ class: 'fact' }, stateOf(group)),
-      span({ class: 'fact' }, 'to read ', strong(`${group.lagIsPartial ? 'more than ' : ''}${count(group.lag)}`)),
-      group.lagMs > 0 && span({ class: 'fact' }, 'behind ', strong(duration(group.lagMs))),
-      group.coordinator >= 0 && span({ class: 'fact' }, 'coordinator ', strong(`broker ${group.coordinator}`)),
-      group.assignor && span({ class: 'fact' }, 'shared out by ', strong(group.assignor)),
+      span({ class: 'fact' }, 'State ', strong(stateOf(group))),
+      span({ class: 'fact' }, 'Lag ', strong(`${group.lagIsPartial ? 'more than ' : ''}${count(group.lag)}`)),
+      Boolean(group.lagMs) && span({ class: 'fact' }, 'Time lag ', strong(duration(group.lagMs))),
+      group.coordinator >= 0 && span({ class: 'fact' }, 'Coordinator ', strong(`broker ${group.coordinator}`)),
+      group.assignor && span({ class: 'fact' }, 'Assignor ', strong(group.assignor)),
     ),
-    Standing({ partitions: group.partitions, members: group.members, stillMs }),
-    Lag(group.history),
+    Stalls({ group, stalledMs }),
+    LagChart(group.history),
     Members(group),
-    Offsets({ group, stillMs, after }),
+    Offsets({ group, stalledMs, after }),
   ];
 });
 
-export const Group = component(({ id, query: { after, reset, remove } }) => {
-  const group = useLoad(url(['groups', id], { after }), FRESH_MS);
-  const here = link(['groups', id], { after });
+export const Group = component((/** @type {{ id: string, query: Ui.Query }} */ { id, query: { after, reset, remove } }) => {
+  /** @type {Loaded<Api.Group>} */
+  const group = useLoad(url(['groups', id], { after }), REFRESH_MS);
+  const onClose = () => close(link(['groups', id], { after }));
   return [
     div(
       { class: 'title' },
@@ -134,14 +145,14 @@ export const Group = component(({ id, query: { after, reset, remove } }) => {
       group.data &&
         div(
           { class: 'actions' },
-          button({ type: 'button', onClick: () => go(link(['groups', id], { after, reset: 1 })) }, 'Set where it reads'),
+          button({ type: 'button', onClick: () => go(link(['groups', id], { after, reset: 1 })) }, 'Reset offsets'),
           button({ type: 'button', onClick: () => go(link(['groups', id], { after, remove: 1 })) }, 'Delete'),
         ),
     ),
     loaded(group, (data) => [
-      Content({ group: data, after }),
-      reset && ResetOffsets({ group: data, reload: group.reload, onClose: () => close(here) }),
-      remove && DeleteGroup({ group: data, onClose: () => close(here) }),
+      Details({ group: data, after }),
+      reset && ResetOffsets({ group: data, reload: group.reload, onClose }),
+      remove && DeleteGroup({ group: data, onClose }),
     ]),
   ];
 });

@@ -1,77 +1,96 @@
-/** The records of a topic: the newest as they come, or from a place on, page by page. */
+/** The records of a topic, either as a live tail or in pages from a start position. */
 import { a, component, p } from '../core/elements.js';
-import { close, link } from '../core/address.js';
+import { close, link } from '../core/router.js';
 import { url } from '../core/api.js';
-import { bytes, many, when } from '../core/format.js';
+import { bytes, plural, timestamp } from '../core/format.js';
 import { useLoad } from '../core/load.js';
-import { ranges } from '../core/positions.js';
-import { RecordSheet } from '../parts/record-sheet.js';
+import { ranges } from '../core/ranges.js';
+import { RecordDialog } from '../parts/record-dialog.js';
 import { RecordTable } from '../parts/record-table.js';
-import { ClientCommand } from '../parts/client-command.js';
+import { ProduceCommand } from '../parts/client-command.js';
 import { Empty, loaded } from '../parts/states.js';
 import { RecordFilter } from './record-filter.js';
 import { Tail } from './tail.js';
 
-const PAGE = 50;
-const MAX_PARTITIONS = 256; // that the node reads together
-const SHOWN_BYTES = 600; // of a value in the list
+/** @import { Loaded } from '../core/load.js' */
 
-/** How the node wants to have it. */
-const asked = ({ partition, from, key, value, header }) => ({ partition, from, key, value, header, as: 'text', maxValue: SHOWN_BYTES });
+const PAGE_SIZE = 50;
+const MAX_PARTITIONS = 256; // the API's limit for one read
+const MAX_PREVIEW_BYTES = 600;
 
+/** @param {Ui.Query} query */
+const toApiParams = ({ partition, from, key, value, header }) => ({ partition, from, key, value, header, as: 'text', maxValue: MAX_PREVIEW_BYTES });
+
+/** @param {Ui.Query} query */
 const isFiltered = ({ key, value, header }) => Boolean(key || value || header);
 
-const Page = component(({ topic, query, hrefOf }) => {
+/** @param {Api.RecordPage} page */
+function searchSummary({ records, scannedBytes }) {
+  const last = records.at(-1);
+  return `Found ${plural(records.length, 'record')} in ${bytes(scannedBytes)} scanned${last ? `, up to ${timestamp(last.timestamp)}` : ''}. `;
+}
+
+const RecordPage = component((/** @type {{ topic: Api.Topic, query: Ui.Query, hrefOf: (record: Api.Position) => string }} */ { topic, query, hrefOf }) => {
   const parts = ['topics', topic.name];
-  const list = useLoad(url([...parts, 'records'], { ...asked(query), limit: PAGE }));
-  return loaded(list, ({ records, cursor, end, scannedBytes }) => [
-    records.length === 0 && end && Empty({ title: isFiltered(query) ? 'No record from there on fits' : 'No records from there on' }),
-    records.length > 0 && RecordTable({ records, hrefOf, isView: topic.view !== undefined }),
+  /** @type {Loaded<Api.RecordPage>} */
+  const list = useLoad(url([...parts, 'records'], { ...toApiParams(query), limit: PAGE_SIZE }));
+  return loaded(list, (page) => [
+    page.records.length === 0 && page.end && Empty({ title: isFiltered(query) ? 'No matching records after this position' : 'No records after this position' }),
+    page.records.length > 0 && RecordTable({ records: page.records, hrefOf, isView: topic.view !== undefined }),
     p(
       { class: 'pager' },
-      isFiltered(query) && `${many(records.length, 'record')} in the ${bytes(scannedBytes)} that were searched${records.length > 0 ? `, up to ${when(records.at(-1).timestamp)}` : ''}. `,
-      end
-        ? ['That is all for now. ', a({ href: link(parts, { ...query, from: '' }) }, 'Follow what comes')]
-        : a({ href: link(parts, { ...query, from: cursor }), 'data-key': 'n' }, isFiltered(query) ? 'Search on' : 'Next'),
+      isFiltered(query) && searchSummary(page),
+      page.end
+        ? ['No more records. ', a({ href: link(parts, { ...query, from: '' }) }, 'Show live records')]
+        : a({ href: link(parts, { ...query, from: page.cursor }), 'data-key': 'n' }, isFiltered(query) ? 'Continue searching' : 'Next'),
     ),
   ]);
 });
 
-/** A topic with very many partitions is read where it has something. */
-function usePartitions(topic, given) {
-  const wide = topic.partitions > MAX_PARTITIONS && !given;
-  const { data, failure, reload } = useLoad(wide && url(['topics', topic.name, 'partitions'], { withRecords: true, limit: MAX_PARTITIONS }));
-  if (!wide) {
-    return { data: { partition: given } };
+/**
+ * Selects the partitions to read. If the user has selected none and the topic has too many for one read, selects the first non-empty ones.
+ * @param {Api.Topic} topic
+ * @param {string | undefined} selected
+ * @returns {Loaded<{ partition?: string, more?: boolean, none?: boolean }>}
+ */
+function usePartitions(topic, selected) {
+  const tooMany = topic.partitions > MAX_PARTITIONS && !selected;
+  /** @type {Loaded<Api.PartitionPage>} */
+  const { data, failure, reload } = useLoad(tooMany ? url(['topics', topic.name, 'partitions'], { withRecords: true, limit: MAX_PARTITIONS }) : undefined);
+  if (!tooMany) {
+    return { data: { partition: selected }, reload };
   }
-  return data === undefined
-    ? { failure, reload }
-    : { data: { partition: ranges(data.partitions.map(({ partition }) => partition)), more: data.next !== undefined, none: data.partitions.length === 0 } };
+  return {
+    data: data && { partition: ranges(data.partitions.map(({ partition }) => partition)), more: data.next !== undefined, none: data.partitions.length === 0 },
+    failure,
+    reload,
+  };
 }
 
-const Nothing = ({ topic }) =>
-  Empty({
-    title: 'There are no records yet',
-    children: ClientCommand({ about: 'Write one in a terminal, or with the button above:', text: (_, option) => `echo hello | bin/braid produce ${topic.name}${option}` }),
-  });
+/** @param {Api.Topic} topic */
+const NoRecords = ({ name }) =>
+  Empty({ title: 'There are no records yet', children: ProduceCommand({ description: 'Produce one with the button above, or from the command line:', topic: name }) });
 
-export const Records = component(({ topic, query }) => {
+export const Records = component((/** @type {{ topic: Api.Topic, query: Ui.Query }} */ { topic, query }) => {
   const { record, ...state } = query;
   const parts = ['topics', topic.name];
+  /** @param {Api.Position} position */
   const hrefOf = ({ partition, offset }) => link(parts, { ...state, record: `${partition}:${offset}` });
-  const chosen = usePartitions(topic, query.partition);
+  const partitions = usePartitions(topic, query.partition);
   return [
     RecordFilter({ key: JSON.stringify(state), topic, query: state }),
-    loaded(chosen, ({ partition, more, none }) => {
+    loaded(partitions, ({ partition, more, none }) => {
       if (none) {
-        return Nothing({ topic });
+        return NoRecords(topic);
       }
-      const wanted = { ...state, partition };
+      const selection = { ...state, partition };
       return [
-        more && p({ class: 'hint' }, `Of the first ${MAX_PARTITIONS} partitions that have records. `, a({ href: link([...parts, 'partitions']) }, 'Choose another')),
-        state.from ? Page({ topic, query: wanted, hrefOf }) : Tail({ key: JSON.stringify(wanted), topic, query: { ...asked(wanted), from: '' }, filtered: isFiltered(state), hrefOf, nothing: Nothing({ topic }) }),
+        more && p({ class: 'hint' }, `Showing the first ${MAX_PARTITIONS} non-empty partitions. `, a({ href: link([...parts, 'partitions']) }, 'Select another partition')),
+        state.from
+          ? RecordPage({ topic, query: selection, hrefOf })
+          : Tail({ key: JSON.stringify(selection), topic, query: { ...toApiParams(selection), from: '' }, filtered: isFiltered(state), hrefOf, emptyState: NoRecords(topic) }),
       ];
     }),
-    record && RecordSheet({ topic: topic.name, place: record, onClose: () => close(link(parts, state)) }),
+    record && RecordDialog({ topic: topic.name, position: record, onClose: () => close(link(parts, state)) }),
   ];
 });

@@ -1,99 +1,112 @@
-/** Where data lies: shards by brokers, who leads them, and what moves. */
+/** The placement of shards on brokers, with leaders and ongoing reassignments. */
 import { component, div, h1, h2, p, section, span } from '../core/elements.js';
 import { url } from '../core/api.js';
-import { bytes, many } from '../core/format.js';
+import { bytes, plural } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { loaded } from '../parts/states.js';
 import { Pager, Table } from '../parts/table.js';
 import { Brokers } from './overview.js';
 
-const FRESH_MS = 5000;
-const MOST_COLUMNS = 12; // brokers that fit beside each other
+/** @import { Loaded } from '../core/load.js' */
 
-const movingTo = ({ moving }) => [moving?.to ?? []].flat();
+const REFRESH_MS = 5000;
+const MAX_BROKER_COLUMNS = 12;
 
-/** What a broker is to a shard, as a word and a class for it. */
-function part(shard, id) {
-  const target = movingTo(shard);
+/** @param {Api.Shard} shard */
+const targetReplicas = ({ moving }) => moving?.to ?? [];
+
+/**
+ * Returns the label and the CSS class for a broker's role in a shard.
+ * @param {Api.Shard} shard
+ * @param {number} id
+ */
+function roleOf(shard, id) {
+  const target = targetReplicas(shard);
   if (target.includes(id) && !shard.inSync.includes(id)) {
-    return ['arrives', 'arrives'];
+    return ['Adding', 'moving'];
   }
   if (!shard.replicas.includes(id)) {
     return ['', ''];
   }
   if (shard.leader === id) {
-    return ['leads', 'leads'];
+    return ['Leader', 'leader'];
   }
   if (target.length > 0 && !target.includes(id)) {
-    return ['leaves', 'arrives'];
+    return ['Removing', 'moving'];
   }
-  return shard.inSync.includes(id) ? ['in sync', 'in-sync'] : ['behind', 'behind'];
+  return shard.inSync.includes(id) ? ['In sync', 'in-sync'] : ['Out of sync', 'out-of-sync'];
 }
 
-const Part = ({ shard, id }) => {
-  const [word, kind] = part(shard, id);
-  return word && span({ class: `part ${kind}` }, word);
+/** @param {{ shard: Api.Shard, id: number }} props */
+const Role = ({ shard, id }) => {
+  const [name, kind] = roleOf(shard, id);
+  return name && span({ class: `role ${kind}` }, name);
 };
 
-const percent = (progress) => (progress > 1 ? progress : Math.round(progress * 100));
+/** @param {Api.Shard} shard */
+function Progress({ moving }) {
+  if (moving?.progress === undefined) {
+    return 'In progress';
+  }
+  const percent = `${Math.round(moving.progress * 100)}%`;
+  return div({ class: 'disk' }, div({ class: 'bar', 'aria-hidden': 'true' }, div({ style: { width: percent } })), percent);
+}
 
-const Moves = ({ shards }) => {
-  const moves = shards.filter(({ moving }) => moving);
+/** @param {Api.ShardPage} page */
+const Reassignments = ({ shards }) => {
+  const rows = shards.filter(({ moving }) => moving);
   return section(
-    h2('Moves'),
-    moves.length === 0
-      ? p({ class: 'hint' }, 'Nothing moves among the brokers.')
+    h2('Reassignments'),
+    rows.length === 0
+      ? p({ class: 'hint' }, 'No reassignments are in progress.')
       : Table({
-          label: 'Moves',
-          rows: moves,
+          label: 'Reassignments',
+          rows,
           keyOf: ({ id }) => id,
           columns: [
             { title: 'Shard', cell: ({ id }) => id },
-            { title: 'To', cell: (shard) => `broker ${movingTo(shard).join(', ')}` },
-            {
-              title: 'Progress',
-              cell: ({ moving: { progress } }) =>
-                progress === undefined
-                  ? 'under way'
-                  : div({ class: 'disk' }, div({ class: 'bar', 'aria-hidden': 'true' }, div({ style: { width: `${percent(progress)}%` } })), `${percent(progress)} %`),
-            },
+            { title: 'Target brokers', cell: (shard) => targetReplicas(shard).join(', ') },
+            { title: 'Progress', cell: Progress },
           ],
         }),
   );
 };
 
-const Shard = ({ list, brokers, after }) => {
-  const ids = brokers.map(({ id }) => id);
-  const places =
-    ids.length <= MOST_COLUMNS
-      ? ids.map((id) => ({ title: `Broker ${id}`, cell: (shard) => Part({ shard, id }) }))
-      : [{ title: 'Brokers', cell: (shard) => shard.replicas.map((id) => [id, ' ', Part({ shard, id }), ' ']) }];
+/** @param {{ page: Api.ShardPage, brokers: Api.Broker[], after?: string }} props */
+const Placement = ({ page, brokers, after }) => {
+  /** @type {Ui.Column<Api.Shard>[]} */
+  const replicaColumns =
+    brokers.length <= MAX_BROKER_COLUMNS
+      ? brokers.map(({ id }) => ({ title: `Broker ${id}`, cell: (shard) => Role({ shard, id }) }))
+      : [{ title: 'Brokers', cell: (shard) => shard.replicas.map((id) => [id, ' ', Role({ shard, id }), ' ']) }];
   return section(
     h2('Shards'),
     Table({
       label: 'Shards',
-      rows: list.shards,
+      rows: page.shards,
       keyOf: ({ id }) => id,
       columns: [
         { title: 'Shard', cell: ({ id }) => id },
         { title: 'Pool', kind: 'wide', cell: ({ pool }) => pool },
-        { title: 'Size', kind: 'number', cell: ({ bytes: size }) => bytes(size) },
-        ...places,
+        { title: 'Size', kind: 'number', cell: (shard) => bytes(shard.bytes) },
+        ...replicaColumns,
       ],
     }),
-    Pager({ parts: ['shards'], query: { after }, next: list.next }),
+    Pager({ parts: ['shards'], query: { after }, next: page.next }),
   );
 };
 
-export const Shards = component(({ query: { after } }) => {
-  const overview = useLoad(url(['overview']), FRESH_MS);
-  const list = useLoad(url(['shards'], { after }), FRESH_MS);
+export const Shards = component((/** @type {{ query: Ui.Query }} */ { query: { after } }) => {
+  /** @type {Loaded<Api.Overview>} */
+  const overview = useLoad(url(['overview']), REFRESH_MS);
+  /** @type {Loaded<Api.ShardPage>} */
+  const list = useLoad(url(['shards'], { after }), REFRESH_MS);
   return [
     h1({ tabIndex: -1 }, 'Shards'),
-    p({ class: 'hint' }, 'Partitions lie in shards: what is stored, copied and led is a shard, however many partitions are in it.'),
+    p({ class: 'hint' }, 'A shard holds any number of partitions. It is the unit of storage, replication and leadership.'),
     loaded(overview, ({ brokers }) => [
-      section(h2(many(brokers.length, 'broker')), Brokers({ brokers })),
-      loaded(list, (data) => [Moves(data), Shard({ list: data, brokers, after })]),
+      section(h2(plural(brokers.length, 'broker')), Brokers({ brokers })),
+      loaded(list, (page) => [Reassignments(page), Placement({ page, brokers, after })]),
     ]),
   ];
 });

@@ -1,54 +1,58 @@
-/** The newest records of a topic, and those that are written while somebody looks. */
+/** The live tail of a topic: its latest records, followed by new ones as they are produced. */
 import { button, component, div, p, span, useEffect, useRef, useState } from '../core/elements.js';
-import { many } from '../core/format.js';
-import { follow } from '../core/follow.js';
+import { plural } from '../core/format.js';
+import { streamRecords } from '../core/stream.js';
 import { RecordTable } from '../parts/record-table.js';
-import { Trouble } from '../parts/states.js';
+import { ErrorMessage } from '../parts/states.js';
 
-const FIRST = 50;
-const FIRST_SEARCHED = 1000; // of each partition
-const MOST = 300; // that stay in the page
+/** @import { Failure } from '../core/api.js' */
+/** @typedef {{ topic: Api.Topic, query: Ui.Params, filtered: boolean, hrefOf: (record: Api.Position) => string, emptyState: Ui.Child }} TailProps */
 
-const STATES = { loading: 'Loading', open: 'Following', waiting: 'Waiting for the node', paused: 'Paused' };
+const INITIAL_RECORDS = 50;
+const INITIAL_FILTERED_RECORDS = 1000; // scanned per partition
+const MAX_ROWS = 300;
 
-export const Tail = component(({ topic, query, filtered, hrefOf, nothing }) => {
-  const [records, setRecords] = useState([]);
+const STATES = { loading: 'Loading', open: 'Streaming', waiting: 'Reconnecting', paused: 'Paused' };
+
+export const Tail = component((/** @type {TailProps} */ { topic, query, filtered, hrefOf, emptyState }) => {
+  const [records, setRecords] = useState(/** @type {Api.TopicRecord[]} */ ([]));
   const [seen, setSeen] = useState(0);
-  const [state, setState] = useState('loading');
-  const [failure, setFailure] = useState();
-  const [paused, pause] = useState(false);
-  const position = useRef();
+  const [state, setState] = useState(/** @type {keyof typeof STATES} */ ('loading'));
+  const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
+  const [paused, setPaused] = useState(false);
+  const position = useRef(/** @type {string | undefined} */ (undefined));
   useEffect(() => {
     if (paused) {
       setState('paused');
       return undefined;
     }
-    const begin = { count: filtered ? FIRST_SEARCHED : FIRST, position: position.current };
-    const end = follow(topic.name, query, begin, {
-      onRecords: (more) => {
-        setRecords((old) => [...more.slice(-MOST).reverse(), ...old].slice(0, MOST));
-        setSeen((old) => old + more.length);
+    const start = { count: filtered ? INITIAL_FILTERED_RECORDS : INITIAL_RECORDS, position: position.current };
+    const stop = streamRecords(topic.name, query, start, {
+      onRecords: (batch) => {
+        setRecords((old) => [...batch.slice(-MAX_ROWS).reverse(), ...old].slice(0, MAX_ROWS));
+        setSeen((old) => old + batch.length);
       },
       onState: setState,
       onFailure: setFailure,
     });
     return () => {
-      position.current = end();
+      position.current = stop();
     };
   }, [paused]);
   if (failure) {
-    return Trouble({ failure });
+    return ErrorMessage({ failure });
   }
-  const empty = records.length === 0 && state === 'open' && topic.records === 0;
+  const idle = records.length === 0 && state === 'open';
+  const empty = idle && topic.records === 0;
   return [
     div(
       { class: 'following' },
       span({ role: 'status', class: `state ${state}` }, STATES[state]),
-      span({ class: 'seen' }, seen > records.length ? `the last ${records.length} of ${many(seen, 'record')}` : many(seen, 'record')),
-      button({ type: 'button', 'data-key': 'f', 'aria-pressed': String(paused), onClick: () => pause(!paused) }, paused ? 'Go on' : 'Pause'),
+      span({ class: 'seen' }, seen > records.length ? `latest ${records.length} of ${plural(seen, 'record')}` : plural(seen, 'record')),
+      button({ type: 'button', 'data-key': 'f', 'aria-pressed': paused, onClick: () => setPaused(!paused) }, paused ? 'Resume' : 'Pause'),
     ),
-    empty && nothing,
-    !empty && records.length === 0 && state === 'open' && p({ class: 'hint' }, filtered ? 'None of the newest records fits. One that does will show up here.' : 'What is written from now on shows up here.'),
+    empty && emptyState,
+    idle && !empty && p({ class: 'hint' }, filtered ? 'No recent records match the filter. New matches will appear here.' : 'New records will appear here.'),
     records.length > 0 && RecordTable({ records, hrefOf, isView: topic.view !== undefined }),
   ];
 });

@@ -1,34 +1,37 @@
-/** The settings of a topic: what holds, where it comes from, and what is set on the topic itself. */
-import { button, component, input, label, p } from '../core/elements.js';
+/** The effective configuration of a topic, with a form for topic-level overrides. */
+import { button, component, input, label, p, useState } from '../core/elements.js';
 import { call, url } from '../core/api.js';
-import { useState } from '../core/elements.js';
-import { note } from '../parts/notes.js';
+import { toast } from '../parts/toast.js';
 import { Settings } from '../parts/settings.js';
-import { Question } from '../parts/sheet.js';
+import { FormDialog } from '../parts/dialog.js';
 
-export const TopicSettings = component(({ topic, query, reload }) => {
-  const [changed, change] = useState();
-  const set = async (value) => {
-    await call('PATCH', url(['topics', topic.name]), { body: { settings: { [changed.key]: value } } });
-    note(value === null ? `${changed.key} is no longer set on ${topic.name}.` : `${changed.key} is ${value} now.`);
-    change(undefined);
+export const TopicSettings = component((/** @type {{ topic: Api.Topic, query: Ui.Query, reload: () => void }} */ { topic, query, reload }) => {
+  const [editing, setEditing] = useState(/** @type {Api.Setting | undefined} */ (undefined));
+  /**
+   * @param {string} key
+   * @param {string | null} value null removes the override
+   */
+  const save = async (key, value) => {
+    await call('PATCH', url(['topics', topic.name]), { body: { settings: { [key]: value } } });
+    toast(value === null ? `The override of ${key} was removed from ${topic.name}.` : `${key} was set to ${value}.`);
+    setEditing(undefined);
     reload();
   };
   return [
     Settings({
-      settings: topic.settings ?? [],
+      settings: topic.settings,
       parts: ['topics', topic.name, 'settings'],
       query,
       action: (setting) =>
-        !setting.readOnly && button({ type: 'button', class: 'quiet', 'aria-label': `Change ${setting.key}`, onClick: () => change(setting) }, 'Change'),
+        !setting.readOnly && button({ type: 'button', class: 'quiet', 'aria-label': `Edit ${setting.key}`, onClick: () => setEditing(setting) }, 'Edit'),
     }),
-    changed &&
-      Question(
-        { title: changed.key, label: 'Set', onClose: () => change(undefined), act: (fields) => set(fields.get('value')) },
-        p(changed.documentation),
-        label(`Value for ${topic.name}`, input({ name: 'value', defaultValue: changed.value ?? '', spellcheck: false, autocomplete: 'off' })),
-        changed.source === 'topic' &&
-          p(button({ type: 'button', onClick: () => set(null).catch((failure) => note(failure.message)) }, 'Take it back'), ' so that what holds for others holds for this topic too.'),
+    editing &&
+      FormDialog(
+        { title: editing.key, label: 'Save', onClose: () => setEditing(undefined), onSubmit: ({ value }) => save(editing.key, value) },
+        p(editing.documentation),
+        label(`Value for ${topic.name}`, input({ name: 'value', defaultValue: editing.value ?? '', spellcheck: false, autocomplete: 'off' })),
+        editing.source === 'topic' &&
+          p(button({ type: 'button', onClick: () => save(editing.key, null).catch((failure) => toast(failure.message)) }, 'Remove override'), ' to use the inherited value.'),
       ),
   ];
 });

@@ -1,63 +1,70 @@
-/** One topic: what it is, and its records, partitions and settings, each at an address of its own. */
+/** One topic: a summary, and tabs for its records, partitions and settings. Each tab has its own URL. */
 import { a, button, component, div, h1, nav, p, span, strong } from '../core/elements.js';
-import { close, go, link, replace } from '../core/address.js';
+import { close, go, link, replace } from '../core/router.js';
 import { call, url } from '../core/api.js';
-import { bytes, count, many } from '../core/format.js';
+import { bytes, count, plural } from '../core/format.js';
 import { useLoad } from '../core/load.js';
-import { note } from '../parts/notes.js';
-import { Question } from '../parts/sheet.js';
+import { toast } from '../parts/toast.js';
+import { FormDialog } from '../parts/dialog.js';
 import { CopyButton, loaded } from '../parts/states.js';
 import { Records } from './records.js';
 import { Partitions } from './partitions.js';
 import { TopicSettings } from './topic-settings.js';
-import { WriteRecord } from './write-record.js';
+import { ProduceRecord } from './produce-record.js';
 
-const FRESH_MS = 10_000;
+/** @import { Loaded } from '../core/load.js' */
 
+const REFRESH_MS = 10_000;
+
+/** @type {[id: string | undefined, title: string, content: typeof TopicSettings][]} */
 const TABS = [
   [undefined, 'Records', Records],
   ['partitions', 'Partitions', Partitions],
   ['settings', 'Settings', TopicSettings],
 ];
 
+/** @param {{ topic: Api.Topic, onClose: () => void }} props */
 const DeleteTopic = ({ topic, onClose }) =>
-  Question(
+  FormDialog(
     {
       title: 'Delete this topic?',
-      label: 'Delete it',
+      label: 'Delete topic',
       danger: true,
       onClose,
-      act: async () => {
+      onSubmit: async () => {
         await call('DELETE', url(['topics', topic.name]));
-        note(`${topic.name} was deleted.`);
+        toast(`${topic.name} was deleted.`);
         replace(link(['topics']));
       },
     },
     p(strong({ class: 'name' }, topic.name)),
     p(
       topic.view === undefined
-        ? `Its ${many(topic.partitions, 'partition')} with ${topic.records === undefined ? 'all records' : many(topic.records, 'record')} (${bytes(topic.bytes)}) go for good, and what groups have read of it.`
-        : 'It is a view and stores nothing: the topics that it shows stay.',
+        ? `This permanently deletes ${plural(topic.partitions, 'partition')} with ${topic.records === undefined ? 'all records' : plural(topic.records, 'record')} (${bytes(topic.bytes)}), and the offsets that consumer groups have committed for the topic.`
+        : 'This topic is a view and stores no records. Its source topics are not affected.',
     ),
   );
 
+/** @type {(name: string, value: string) => Ui.Node} */
 const fact = (name, value) => span({ class: 'fact' }, name, ' ', strong(value));
 
-const Facts = ({ topic }) =>
+/** @param {Api.Topic} topic */
+const Facts = (topic) =>
   p(
     { class: 'facts' },
-    topic.view !== undefined && fact('shows all that begin with', topic.view || 'anything'),
-    fact('partitions', count(topic.partitions)),
-    fact('replicas', count(topic.replicationFactor)),
-    topic.records !== undefined && fact('records', count(topic.records)),
-    topic.bytes !== undefined && fact('size', bytes(topic.bytes)),
+    topic.view !== undefined && fact('View of', topic.view ? `${topic.view}*` : 'all topics'),
+    fact('Partitions', count(topic.partitions)),
+    fact('Replication factor', count(topic.replicationFactor)),
+    topic.records !== undefined && fact('Records', count(topic.records)),
+    topic.bytes !== undefined && fact('Size', bytes(topic.bytes)),
   );
 
-export const Topic = component(({ name, tab, query }) => {
+export const Topic = component((/** @type {{ name: string, tab?: string, query: Ui.Query }} */ { name, tab, query }) => {
   const { write, remove, ...state } = query;
   const parts = ['topics', name, ...(tab === undefined ? [] : [tab])];
-  const here = link(parts, state);
-  const topic = useLoad(url(['topics', name]), FRESH_MS);
+  const onClose = () => close(link(parts, state));
+  /** @type {Loaded<Api.Topic>} */
+  const topic = useLoad(url(['topics', name]), REFRESH_MS);
   const [, , Content] = TABS.find(([id]) => id === tab) ?? TABS[0];
   const writable = topic.data && topic.data.view === undefined && !topic.data.internal;
   return [
@@ -67,21 +74,21 @@ export const Topic = component(({ name, tab, query }) => {
       div(
         { class: 'actions' },
         CopyButton({ text: name, label: 'Copy name' }),
-        writable && button({ type: 'button', class: 'primary', 'data-key': 'w', onClick: () => go(link(parts, { ...state, write: 1 })) }, 'Write a record'),
+        writable && button({ type: 'button', class: 'primary', 'data-key': 'w', onClick: () => go(link(parts, { ...state, write: 1 })) }, 'Produce record'),
         topic.data && !topic.data.internal && button({ type: 'button', onClick: () => go(link(parts, { ...state, remove: 1 })) }, 'Delete'),
       ),
     ),
     loaded(topic, (data) => [
-      Facts({ topic: data }),
+      Facts(data),
       nav(
-        { class: 'tabs', 'aria-label': 'Of this topic' },
+        { class: 'tabs', 'aria-label': 'Topic sections' },
         TABS.map(([id, title]) =>
           a({ href: link(['topics', name, ...(id === undefined ? [] : [id])]), 'aria-current': id === tab ? 'page' : undefined }, title),
         ),
       ),
       Content({ key: tab, topic: data, query: state, reload: topic.reload }),
-      write && writable && WriteRecord({ topic: data, onClose: () => close(here) }),
-      remove && DeleteTopic({ topic: data, onClose: () => close(here) }),
+      write && writable && ProduceRecord({ topic: data, onClose }),
+      remove && DeleteTopic({ topic: data, onClose }),
     ]),
   ];
 });

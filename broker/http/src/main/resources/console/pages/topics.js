@@ -1,96 +1,112 @@
-/** All topics as a tree: what their names begin with, up to the next separator, with the sums of what lies below. */
+/** The list of topics, grouped into a tree by a separator in their names, with totals for each branch. */
 import { a, button, component, div, form, h1, input, label, nav, option, select, span } from '../core/elements.js';
-import { go, link, replace } from '../core/address.js';
+import { go, link, replace } from '../core/router.js';
 import { url } from '../core/api.js';
 import { bytes, count } from '../core/format.js';
 import { useLoad } from '../core/load.js';
-import { ClientCommand } from '../parts/client-command.js';
+import { ProduceCommand } from '../parts/client-command.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Pager, Table } from '../parts/table.js';
 import { CreateTopic } from './create-topic.js';
 
-const SEPARATORS = [['.', 'by dots'], ['-', 'by hyphens'], ['_', 'by underscores'], ['', 'as a list']];
+/** @import { Loaded } from '../core/load.js' */
 
-/** The way down to a prefix: "a.b." is reached through "a.". */
-function Way({ prefix, separator }) {
-  const steps = separator === '' ? [] : prefix.split(separator);
-  const ends = steps.slice(0, -1).map((_, index) => steps.slice(0, index + 1).join(separator) + separator);
-  const last = prefix.slice(ends.at(-1)?.length ?? 0);
+const REFRESH_MS = 30_000;
+const SEPARATORS = [['.', 'Dot'], ['-', 'Hyphen'], ['_', 'Underscore'], ['', 'None (flat list)']];
+
+/**
+ * Encodes a separator as the `by` parameter, which is omitted for the default separator.
+ * @param {string} separator
+ */
+const toParam = (separator) => (separator === '.' ? '' : separator || 'none');
+
+/**
+ * Links to the ancestors of a prefix, such as "a." for "a.b.".
+ * @param {{ prefix: string, separator: string }} props
+ */
+function Breadcrumbs({ prefix, separator }) {
+  const segments = prefix.split(separator);
+  const ancestors = segments.slice(0, -1).map((_, index) => segments.slice(0, index + 1).join(separator) + separator);
+  const rest = prefix.slice(ancestors.at(-1)?.length ?? 0);
   return nav(
-    { class: 'way', 'aria-label': 'Prefix' },
-    a({ href: link(['topics'], { by: query(separator) }) }, 'all'),
-    ends.map((end, index) => a({ href: link(['topics'], { prefix: end, by: query(separator) }) }, steps[index] + separator)),
-    last && span(`${last}…`),
+    { class: 'breadcrumbs', 'aria-label': 'Prefix' },
+    a({ href: link(['topics'], { by: toParam(separator) }) }, 'All'),
+    ancestors.map((ancestor, index) => a({ href: link(['topics'], { prefix: ancestor, by: toParam(separator) }) }, segments[index] + separator)),
+    rest && span(`${rest}…`),
   );
 }
 
-/** How a separator stands in the address: the usual one does not. */
-const query = (separator) => (separator === '.' ? '' : separator || 'none');
+/** @param {Api.TopicEntry} entry */
+const nameOf = (entry) => (entry.name === undefined ? entry.prefix : entry.name);
 
-const nameOf = (level) => level.name ?? level.prefix;
-
-const Level = ({ level, separator, shared }) => {
-  const [parts, parameters] = level.name === undefined ? [['topics'], { prefix: level.prefix, by: query(separator) }] : [['topics', level.name], {}];
-  return a(
-    { href: link(parts, parameters), class: level.name === undefined ? 'branch' : 'leaf' },
-    shared && span({ class: 'shared' }, shared),
-    nameOf(level).slice(shared.length) || '(the same)',
+/** @param {{ entry: Api.TopicEntry, separator: string, parent: string }} props */
+const EntryLink = ({ entry, separator, parent }) =>
+  a(
+    entry.name === undefined
+      ? { href: link(['topics'], { prefix: entry.prefix, by: toParam(separator) }), class: 'branch' }
+      : { href: link(['topics', entry.name]), class: 'leaf' },
+    parent && span({ class: 'shared' }, parent),
+    nameOf(entry).slice(parent.length) || '(exact match)',
   );
-};
 
-const Nothing = ({ prefix }) =>
+/** @param {{ prefix: string }} props */
+const NoTopics = ({ prefix }) =>
   prefix
-    ? Empty({ title: `No topic begins with ${prefix}`, children: a({ href: link(['topics']) }, 'All topics') })
-    : Empty({
-        title: 'There are no topics yet',
-        children: ClientCommand({ about: 'The first record makes its topic:', text: (_, option) => `echo hello | bin/braid produce greetings${option}` }),
-      });
+    ? Empty({ title: `No topic starts with ${prefix}`, children: a({ href: link(['topics']) }, 'All topics') })
+    : Empty({ title: 'There are no topics yet', children: ProduceCommand({ description: 'Produce a record to create its topic:' }) });
 
-export const Topics = component(({ query: { prefix = '', by = '', after, create } }) => {
+export const Topics = component((/** @type {{ query: Ui.Query }} */ { query: { prefix = '', by = '', after, create } }) => {
   const separator = by === '' ? '.' : by === 'none' ? '' : by;
   const flat = separator === '';
-  const here = { prefix, by };
-  const list = useLoad(url(['topics'], { prefix, separator, after }), 30_000);
+  const state = { prefix, by };
+  /** @type {Loaded<Api.TopicPage | Api.TopicTreePage>} */
+  const list = useLoad(url(['topics'], { prefix, separator, after }), REFRESH_MS);
+  const parent = flat ? '' : prefix.slice(0, prefix.lastIndexOf(separator) + 1);
+  /** @type {(Ui.Column<Api.TopicEntry> | false)[]} */
   const columns = [
-    { title: 'Name', kind: 'name', cell: (level) => Level({ level, separator, shared: flat ? '' : prefix.slice(0, prefix.lastIndexOf(separator) + 1) }) },
-    !flat && { title: 'Topics', kind: 'number', cell: (level) => (level.name === undefined ? count(level.topics) : '') },
+    { title: 'Name', kind: 'name', cell: (entry) => EntryLink({ entry, separator, parent }) },
+    !flat && { title: 'Topics', kind: 'number', cell: (entry) => (entry.name === undefined ? count(entry.topics) : '') },
     { title: 'Partitions', kind: 'number wide', cell: ({ partitions }) => count(partitions) },
     !flat && { title: 'Records', kind: 'number', cell: ({ records }) => count(records) },
-    !flat && { title: 'Size', kind: 'number', cell: ({ bytes: size }) => bytes(size) },
-  ].filter(Boolean);
+    !flat && { title: 'Size', kind: 'number', cell: (entry) => bytes(entry.bytes) },
+  ];
   return [
     div(
       { class: 'title' },
       h1({ tabIndex: -1 }, 'Topics'),
-      button({ type: 'button', class: 'primary', 'data-key': 'c', onClick: () => go(link(['topics'], { ...here, create: 1 })) }, 'Create a topic'),
+      button({ type: 'button', class: 'primary', 'data-key': 'c', onClick: () => go(link(['topics'], { ...state, create: 1 })) }, 'Create topic'),
     ),
     form(
       { class: 'bar', role: 'search', onSubmit: (event) => event.preventDefault() },
       label(
-        'Names that begin with',
+        'Topic prefix',
         input({
           type: 'search',
           value: prefix,
           spellcheck: false,
           autocomplete: 'off',
-          onInput: (event) => replace(link(['topics'], { prefix: event.target.value, by })),
+          onInput: (event) => replace(link(['topics'], { prefix: event.currentTarget.value, by })),
         }),
       ),
       label(
-        'Show',
+        'Group by',
         select(
-          { value: separator, onChange: (event) => replace(link(['topics'], { prefix, by: query(event.target.value) })) },
+          { value: separator, onChange: (event) => replace(link(['topics'], { prefix, by: toParam(event.currentTarget.value) })) },
           SEPARATORS.map(([value, text]) => option({ value }, text)),
         ),
       ),
     ),
-    prefix && !flat && Way({ prefix, separator }),
-    loaded(list, (data) => {
-      const rows = data.levels ?? data.topics;
+    prefix && !flat && Breadcrumbs({ prefix, separator }),
+    loaded(list, (page) => {
+      /** @type {Api.TopicEntry[]} */
+      const rows = 'levels' in page ? page.levels : page.topics;
       return rows.length === 0 && !after
-        ? Nothing({ prefix })
-        : [Table({ label: 'Topics', columns, rows, keyOf: nameOf }), Pager({ parts: ['topics'], query: { ...here, after }, next: data.next })];
+        ? NoTopics({ prefix })
+        : [
+            Table({ label: 'Topics', columns: columns.filter((column) => column !== false), rows, keyOf: nameOf }),
+            Pager({ parts: ['topics'], query: { ...state, after }, next: page.next }),
+          ];
     }),
-    create && CreateTopic({ prefix, onClose: () => replace(link(['topics'], here)) }),
+    create && CreateTopic({ prefix, onClose: () => replace(link(['topics'], state)) }),
   ];
 });

@@ -1,15 +1,28 @@
-/** Lines over time. One scale for all lines of a chart; a reader without eyes hears the latest values and the highest. */
+/** A time series chart whose lines share one scale. Screen readers announce the latest values and the maximum. */
 import { component, div, figcaption, figure, path, span, svg, useState } from '../core/elements.js';
-import { clock, clockSeconds } from '../core/format.js';
+import { clock, clockSeconds, isNumber } from '../core/format.js';
 
-const SECONDS_BELOW_MS = 10 * 60_000; // in minutes alone the ends of a short time look the same
+/** @import { OptionalNumber } from '../core/format.js' */
+
+/**
+ * @typedef {object} ChartProps
+ * @property {string} title
+ * @property {{ name: string, values: OptionalNumber[] }[]} series each starts at `fromMs` and has one value per `stepMs`
+ * @property {number} fromMs
+ * @property {number} stepMs
+ * @property {(value: OptionalNumber) => string} format
+ * @property {number} [unit] the ratio between successive units, such as 1024 for bytes
+ */
+
+const SHOW_SECONDS_BELOW_MS = 10 * 60_000; // without seconds, the labels of a short range could be identical
 const WIDTH = 1000;
 const HEIGHT = 100;
 
-const known = (values) => values.filter(Number.isFinite);
-
-/** A round number that is not below the given one; `unit` is what a larger unit has of a smaller one. */
-export function ceiling(number, unit = 1000) {
+/**
+ * Rounds up to a round number for the top of the axis.
+ * @param {number} number
+ */
+function axisMax(number, unit = 1000) {
   if (!(number > 0)) {
     return 1;
   }
@@ -18,13 +31,17 @@ export function ceiling(number, unit = 1000) {
   return [1, 1.5, 2, 3, 4, 5, 6, 8, 10].map((step) => step * power).find((round) => round >= number * 0.999) ?? 10 * power;
 }
 
-/** A line with gaps where nothing is known. */
+/**
+ * Builds an SVG path, with gaps for unknown values.
+ * @param {OptionalNumber[]} values
+ * @param {number} top
+ */
 function line(values, top) {
   const step = WIDTH / Math.max(1, values.length - 1);
   let drawing = false;
   return values
     .map((value, index) => {
-      if (!Number.isFinite(value)) {
+      if (!isNumber(value)) {
         drawing = false;
         return '';
       }
@@ -35,34 +52,35 @@ function line(values, top) {
     .join('');
 }
 
-/** `series` are `{ name, values }` that begin at `fromMs`, a value for each `stepMs`; `format` makes a text of a value. */
-export const Chart = component(({ title, series, fromMs, stepMs, format, unit }) => {
-  const [at, setAt] = useState();
+export const Chart = component((/** @type {ChartProps} */ { title, series, fromMs, stepMs, format, unit }) => {
+  const [hovered, setHovered] = useState(/** @type {number | undefined} */ (undefined));
   const length = Math.max(0, ...series.map(({ values }) => values.length));
-  const highest = Math.max(0, ...series.flatMap(({ values }) => known(values)));
-  const top = ceiling(highest, unit);
-  const timeOf = length * stepMs < SECONDS_BELOW_MS ? clockSeconds : clock;
-  const shown = at !== undefined && at < length ? at : undefined;
-  const valueOf = (values) => format(shown === undefined ? known(values).at(-1) : values[shown]);
-  const point = (event) => {
+  const highest = Math.max(0, ...series.flatMap(({ values }) => values.filter(isNumber)));
+  const top = axisMax(highest, unit);
+  const timeOf = length * stepMs < SHOW_SECONDS_BELOW_MS ? clockSeconds : clock;
+  const cursor = hovered !== undefined && hovered < length ? hovered : undefined;
+  /** @param {OptionalNumber[]} values */
+  const valueOf = (values) => format(cursor === undefined ? values.findLast(isNumber) : values[cursor]);
+  /** @param {PointerEvent & { currentTarget: HTMLElement }} event */
+  const onPointerMove = (event) => {
     const { left, width } = event.currentTarget.getBoundingClientRect();
-    setAt(Math.max(0, Math.min(length - 1, Math.round(((event.clientX - left) / width) * (length - 1)))));
+    setHovered(Math.max(0, Math.min(length - 1, Math.round(((event.clientX - left) / width) * (length - 1)))));
   };
   return figure(
     { class: 'chart' },
     figcaption(
       span({ class: 'title' }, title),
       series.map(({ name, values }, index) => span({ class: `key line-${index + 1}` }, name, ' ', span({ class: 'value' }, valueOf(values)))),
-      shown !== undefined && span({ class: 'at' }, timeOf(fromMs + shown * stepMs)),
+      cursor !== undefined && span({ class: 'at' }, timeOf(fromMs + cursor * stepMs)),
     ),
     div(
-      { class: 'plot', onPointerMove: point, onPointerLeave: () => setAt(undefined) },
+      { class: 'plot', onPointerMove, onPointerLeave: () => setHovered(undefined) },
       span({ class: 'top' }, format(top)),
       svg(
-        { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': `${title}, at most ${format(highest)}` },
+        { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': `${title}, maximum ${format(highest)}` },
         path({ class: 'grid', d: `M0 0H${WIDTH}M0 ${HEIGHT / 2}H${WIDTH}M0 ${HEIGHT}H${WIDTH}` }),
         series.map(({ values }, index) => path({ class: `line line-${index + 1}`, d: line(values, top) })),
-        shown !== undefined && path({ class: 'cursor', d: `M${(shown * WIDTH) / Math.max(1, length - 1)} 0V${HEIGHT}` }),
+        cursor !== undefined && path({ class: 'cursor', d: `M${(cursor * WIDTH) / Math.max(1, length - 1)} 0V${HEIGHT}` }),
       ),
     ),
     div({ class: 'times', 'aria-hidden': 'true' }, span(timeOf(fromMs)), span(timeOf(fromMs + (length * stepMs) / 2)), span(timeOf(fromMs + length * stepMs))),

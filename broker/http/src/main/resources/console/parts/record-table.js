@@ -1,51 +1,70 @@
-/** Records in a list: a line each, whatever they hold. */
+/** A table with one line per record. */
 import { a, span, table, tbody, td, th, thead, time, tr } from '../core/elements.js';
-import { go } from '../core/address.js';
-import { bytes, when } from '../core/format.js';
+import { go } from '../core/router.js';
+import { bytes, timestamp } from '../core/format.js';
 
-const SHOWN = 400;
+const MAX_PREVIEW_CHARS = 400;
 
-/** What users wrote, on one line; `{ base64 }` is what is no text. */
+/**
+ * Renders a key, value or header value on one line.
+ * @param {Api.Value} content
+ * @param {number} [size] shown for binary content
+ */
 export function preview(content, size) {
-  if (content === null || content === undefined) {
-    return span({ class: 'absent' }, 'none');
+  if (content === null) {
+    return span({ class: 'absent' }, 'null');
   }
   if (typeof content !== 'string') {
     return span({ class: 'absent' }, `binary${size === undefined ? '' : `, ${bytes(size)}`}`);
   }
-  return content === '' ? span({ class: 'absent' }, 'empty') : span({ dir: 'auto' }, content.slice(0, SHOWN).replace(/\s+/g, ' '));
+  return content === '' ? span({ class: 'absent' }, 'empty') : span({ dir: 'auto' }, content.slice(0, MAX_PREVIEW_CHARS).replace(/\s+/g, ' '));
 }
 
-const header = ({ headers }, name) => headers.find((one) => one.name === name)?.value ?? '';
+/**
+ * Returns the source topic of a record in a view.
+ * @param {Api.TopicRecord} record
+ */
+function sourceTopic({ headers }) {
+  const value = headers.find(({ name }) => name === 'braid.topic')?.value;
+  return typeof value === 'string' ? value : '';
+}
 
-const bytesIn = ({ base64 }) => (base64.length / 4) * 3 - base64.match(/=*$/)[0].length;
+/** @param {Api.Binary} binary */
+const decodedLength = ({ base64 }) => (base64.length / 4) * 3 - (base64.match(/=+$/)?.[0].length ?? 0);
 
-/** What is cut says nothing of its length, but the record's is near it. */
-const valueOf = ({ value, size, truncated }) =>
-  value === null ? span({ class: 'absent' }, 'no value: deletes the key') : preview(value, truncated || typeof value === 'string' ? size : bytesIn(value));
+/**
+ * The length of a truncated value is unknown, so the size of the record approximates it.
+ * @param {Api.TopicRecord} record
+ */
+const previewValue = ({ value, size, truncated }) =>
+  value === null ? span({ class: 'absent' }, 'null (tombstone)') : preview(value, truncated || typeof value === 'string' ? size : decodedLength(value));
 
-/** Selecting text is no click. */
-const open = (href) => (event) => {
-  if (!event.target.closest('a') && String(getSelection()) === '') {
+/**
+ * Opens a record, unless the user clicked a link or selected text.
+ * @type {(href: string) => (event: MouseEvent) => void}
+ */
+const openOnClick = (href) => ({ target }) => {
+  if (target instanceof Element && !target.closest('a') && String(getSelection()) === '') {
     go(href);
   }
 };
 
+/** @param {{ records: Api.TopicRecord[], hrefOf: (record: Api.Position) => string, isView: boolean }} props */
 export const RecordTable = ({ records, hrefOf, isView }) =>
   table(
     { class: 'records', 'aria-label': 'Records' },
-    thead(tr(th({ scope: 'col' }, 'Time'), th({ scope: 'col' }, 'Place'), isView && th({ scope: 'col' }, 'Topic'), th({ scope: 'col' }, 'Key'), th({ scope: 'col' }, 'Value'))),
+    thead(tr(['Timestamp', 'Partition:offset', ...(isView ? ['Topic'] : []), 'Key', 'Value'].map((title) => th({ scope: 'col' }, title)))),
     tbody(
       records.map((record) => {
         const href = hrefOf(record);
-        const place = `${record.partition}:${record.offset}`;
+        const position = `${record.partition}:${record.offset}`;
         return tr(
-          { key: place, onClick: open(href) },
-          td({ class: 'time' }, time({ dateTime: new Date(record.timestamp).toISOString() }, when(record.timestamp))),
-          th({ scope: 'row', class: 'place' }, a({ href, title: 'partition : offset' }, place)),
-          isView && td({ class: 'key' }, header(record, 'braid.topic')),
+          { key: position, onClick: openOnClick(href) },
+          td({ class: 'time' }, time({ dateTime: new Date(record.timestamp).toISOString() }, timestamp(record.timestamp))),
+          th({ scope: 'row', class: 'position' }, a({ href, title: 'partition:offset' }, position)),
+          isView && td({ class: 'key' }, sourceTopic(record)),
           td({ class: 'key' }, preview(record.key)),
-          td({ class: 'value' }, valueOf(record)),
+          td({ class: 'value' }, previewValue(record)),
         );
       }),
     ),

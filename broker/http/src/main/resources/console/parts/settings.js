@@ -1,33 +1,52 @@
-/** A list of settings with their sources, in which to search. */
+/** A searchable table of configuration entries and their sources. */
 import { component, div, form, input, label, p, small, strong } from '../core/elements.js';
-import { link, replace } from '../core/address.js';
+import { link, replace } from '../core/router.js';
 import { Empty } from './states.js';
 import { Table } from './table.js';
 
+/**
+ * @typedef {object} SettingsProps
+ * @property {Api.Setting[]} settings
+ * @property {string[]} parts the route of the page
+ * @property {Ui.Query} query
+ * @property {(setting: Api.Setting) => Ui.Child} [action] renders the controls of a row
+ */
+
+/** @type {Record<string, string>} */
 const SOURCES = {
-  topic: 'this topic',
-  rule: 'a rule',
-  broker: 'this broker, while it ran',
-  cluster: 'all brokers, while they ran',
-  file: 'node configuration',
-  group: 'this group',
-  default: 'default',
+  topic: 'Topic override',
+  rule: 'Rule',
+  broker: 'Dynamic broker config',
+  cluster: 'Dynamic cluster default',
+  file: 'Static broker config',
+  group: 'Group override',
+  default: 'Default',
 };
 
-const isSet = ({ source }) => source !== 'default';
+/** @param {Api.Setting} setting */
+const isOverridden = ({ source }) => source !== 'default';
 
-/** `action(setting)` draws what can be done with one. */
-export const Settings = component(({ settings, parts, query: { find = '', set }, action }) => {
-  const wanted = find.toLowerCase();
-  const rows = settings.filter((one) => (!set || isSet(one)) && `${one.key} ${one.value} ${one.documentation}`.toLowerCase().includes(wanted));
+/** @param {Api.Setting} setting */
+function valueOf(setting) {
+  const text = setting.value || '(empty)';
+  return setting.secret ? '(secret)' : isOverridden(setting) ? strong(text) : text;
+}
+
+export const Settings = component((/** @type {SettingsProps} */ { settings, parts, query: { find = '', set }, action }) => {
+  const term = find.toLowerCase();
+  const rows = settings.filter((row) => (!set || isOverridden(row)) && `${row.key} ${row.value} ${row.documentation}`.toLowerCase().includes(term));
   return [
     form(
       { class: 'bar', role: 'search', onSubmit: (event) => event.preventDefault() },
-      label('Find', input({ type: 'search', value: find, spellcheck: false, onInput: (event) => replace(link(parts, { find: event.target.value, set })) })),
-      label({ class: 'check' }, input({ type: 'checkbox', checked: Boolean(set), onChange: (event) => replace(link(parts, { find, set: event.target.checked ? 1 : '' })) }), 'only what somebody has set'),
+      label('Search', input({ type: 'search', value: find, spellcheck: false, onInput: (event) => replace(link(parts, { find: event.currentTarget.value, set })) })),
+      label(
+        { class: 'check' },
+        input({ type: 'checkbox', checked: Boolean(set), onChange: (event) => replace(link(parts, { find, set: event.currentTarget.checked ? 1 : '' })) }),
+        'Hide defaults',
+      ),
     ),
     rows.length === 0
-      ? Empty({ title: set && !find ? 'Nothing is set: all is as it comes' : 'No setting has that', children: p('Search in keys, values and explanations.') })
+      ? Empty({ title: set && !find ? 'All settings have their default values' : 'No matching settings', children: p('The search covers keys, values and descriptions.') })
       : Table({
           label: 'Settings',
           kind: 'stacked',
@@ -35,8 +54,8 @@ export const Settings = component(({ settings, parts, query: { find = '', set },
           keyOf: ({ key }) => key,
           columns: [
             { title: 'Setting', kind: 'setting', cell: ({ key, documentation }) => div(div({ class: 'name' }, key), documentation && small(documentation)) },
-            { title: 'Value', kind: 'name held', cell: (one) => (one.secret ? '(secret)' : isSet(one) ? strong(one.value || '(empty)') : one.value || '(empty)') },
-            { title: 'From', kind: 'wide', cell: ({ source }) => SOURCES[source] ?? source },
+            { title: 'Value', kind: 'name setting-value', cell: valueOf },
+            { title: 'Source', kind: 'wide', cell: ({ source }) => SOURCES[source] ?? source },
             ...(action ? [{ title: '', cell: action }] : []),
           ],
         }),

@@ -1,41 +1,55 @@
-/** What stands in the place of something that is not there: not yet, not any more, or never. */
+/** Loading, error and empty states, and copyable text. */
 import { button, component, div, h2, p, pre, span, useEffect, useState } from '../core/elements.js';
-import { note } from './notes.js';
+import { toast } from './toast.js';
 
-const PATIENCE_MS = 300; // what comes sooner should not flicker
+/** @import { Failure } from '../core/api.js' */
+/** @import { Loaded } from '../core/load.js' */
 
-export const Waiting = component(({ what = 'Loading' }) => {
-  const [shown, setShown] = useState(false);
+const LOADING_DELAY_MS = 300; // avoids flicker for fast responses
+
+const Loading = component(() => {
+  const [visible, setVisible] = useState(false);
   useEffect(() => {
-    const begin = setTimeout(() => setShown(true), PATIENCE_MS);
-    return () => clearTimeout(begin);
+    const timer = setTimeout(() => setVisible(true), LOADING_DELAY_MS);
+    return () => clearTimeout(timer);
   }, []);
-  return div({ class: 'waiting', 'aria-busy': 'true' }, shown && `${what} …`);
+  return div({ class: 'waiting', 'aria-busy': 'true' }, visible && 'Loading…');
 });
 
-export const Trouble = ({ failure, retry }) =>
+/** @param {{ failure: Failure, retry?: () => void }} props */
+export const ErrorMessage = ({ failure, retry }) =>
   div(
-    { class: 'trouble', role: 'alert' },
-    span(failure.message, failure.passing && retry ? ' Trying again …' : ''),
-    retry && button({ type: 'button', onClick: retry }, 'Try again'),
+    { class: 'error-message', role: 'alert' },
+    span(failure.message, failure.retriable && retry ? ' Retrying…' : ''),
+    retry && button({ type: 'button', onClick: retry }, 'Retry'),
   );
 
-/** Draws what was loaded, or why it is not there. */
-export function loaded({ data, failure, reload }, draw) {
+/**
+ * Renders loaded data, or else the error or loading state.
+ * @template T
+ * @param {Loaded<T>} state
+ * @param {(data: T) => Ui.Child} view
+ * @returns {Ui.Child}
+ */
+export function loaded({ data, failure, reload }, view) {
   if (data !== undefined) {
-    return draw(data);
+    return view(data);
   }
-  return failure ? Trouble({ failure, retry: reload }) : Waiting();
+  return failure ? ErrorMessage({ failure, retry: reload }) : Loading();
 }
 
-/** Where nothing is, what to do next. */
+/**
+ * An empty state, whose children suggest the next step.
+ * @param {{ title: string, children?: Ui.Child }} props
+ */
 export const Empty = ({ title, children }) => div({ class: 'empty' }, h2(title), children);
 
+/** @param {string} text */
 async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);
   } catch {
-    // Browsers offer the clipboard only to pages that came by TLS or from this machine.
+    // The Clipboard API is available only over HTTPS and on localhost.
     const area = document.createElement('textarea');
     area.value = text;
     (document.querySelector('dialog[open]') ?? document.body).append(area);
@@ -43,12 +57,15 @@ async function copy(text) {
     document.execCommand('copy');
     area.remove();
   }
-  note('Copied.');
+  toast('Copied.');
 }
 
+/** @param {{ text: string | (() => string), label?: string }} props */
 export const CopyButton = ({ text, label = 'Copy' }) =>
   button({ type: 'button', class: 'quiet', onClick: () => copy(typeof text === 'function' ? text() : text) }, label);
 
-/** A command for the terminal. */
-export const Command = ({ text, about }) =>
-  div({ class: 'command' }, about && p(about), div(pre({ tabIndex: 0 }, text), CopyButton({ text })));
+/**
+ * A shell command with a copy button.
+ * @param {{ text: string, description: string }} props
+ */
+export const Command = ({ text, description }) => div({ class: 'command' }, p(description), div(pre({ tabIndex: 0 }, text), CopyButton({ text })));

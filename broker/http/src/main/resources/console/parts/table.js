@@ -1,44 +1,55 @@
-/** Tables of a page's length, and the way to the next page. */
-import { a, component, div, nav, table as tableElement, tbody, td, th, thead, tr } from '../core/elements.js';
-import { link } from '../core/address.js';
+/** Tables and pagination links. */
+import { a, component, div, nav, table, tbody, td, th, thead, tr } from '../core/elements.js';
+import { link } from '../core/router.js';
 
 /**
- * `columns` are `{ title, cell: (row) => content, kind }`, the first of which names the row. Kinds: `number` for what is compared by its digits,
- * `wide` for what a telephone has no room for, `name` for long names. A table of the kind `stacked` has two lines a row on a telephone.
+ * @template Row
+ * @param {object} props
+ * @param {string} props.label
+ * @param {Row[]} props.rows
+ * @param {Ui.Column<NoInfer<Row>>[]} props.columns the first column is the row header
+ * @param {(row: NoInfer<Row>) => string | number} props.keyOf
+ * @param {(row: NoInfer<Row>) => string} [props.classOf]
+ * @param {'stacked' | ''} [props.kind] a stacked table uses two lines per row on phones
  */
 export const Table = ({ label, columns, rows, keyOf, classOf, kind = '' }) =>
   div(
     { class: `scroll ${kind}`, tabIndex: 0, role: 'region', 'aria-label': label },
-    tableElement(
+    table(
       { 'aria-label': label },
-      thead(tr(columns.map(({ title, kind }) => th({ scope: 'col', class: kind }, title)))),
+      thead(tr(columns.map((column) => th({ scope: 'col', class: column.kind }, column.title)))),
       tbody(
         rows.map((row) =>
           tr(
             { key: keyOf(row), class: classOf?.(row) },
-            columns.map(({ cell, kind }, index) => (index === 0 ? th({ scope: 'row', class: kind }, cell(row)) : td({ class: kind }, cell(row)))),
+            columns.map((column, index) => (index === 0 ? th({ scope: 'row', class: column.kind }, column.cell(row)) : td({ class: column.kind }, column.cell(row)))),
           ),
         ),
       ),
     ),
   );
 
-const before = new Map(); // by the address of a page, the one that led to it
+/**
+ * Maps the link of each page to the link of the previous page, because the API only pages forward.
+ * @type {Map<string, string>}
+ */
+const previousPages = new Map();
 
-/** Links to the pages around this one. `next` is what the list said comes after it. */
-export const Pager = component(({ parts, query, next }) => {
-  const here = link(parts, query);
-  const ahead = next === undefined ? undefined : link(parts, { ...query, after: next });
-  if (ahead) {
-    before.set(ahead, here);
+/** Links to the adjacent pages. `next` is the cursor from the response. */
+export const Pager = component((/** @type {{ parts: string[], query: Ui.Query, next?: string }} */ { parts, query, next }) => {
+  const currentPage = link(parts, query);
+  const nextPage = next === undefined ? undefined : link(parts, { ...query, after: next });
+  if (nextPage) {
+    previousPages.set(nextPage, currentPage);
   }
-  if (!query.after && !ahead) {
+  if (!query.after && !nextPage) {
     return undefined;
   }
+  const previousPage = previousPages.get(currentPage);
   return nav(
-    { class: 'pager', 'aria-label': 'Pages of this list' },
+    { class: 'pager', 'aria-label': 'Pagination' },
     query.after && a({ href: link(parts, { ...query, after: '' }) }, 'First page'),
-    query.after && before.has(here) && a({ href: before.get(here) }, 'Previous'),
-    ahead && a({ href: ahead, 'data-key': 'n' }, 'Next'),
+    query.after && previousPage && a({ href: previousPage }, 'Previous'),
+    nextPage && a({ href: nextPage, 'data-key': 'n' }, 'Next'),
   );
 });

@@ -1,9 +1,13 @@
-/** Light, dark, or as the system has it. */
+/** Cycles through the system, light and dark themes. */
 import { button, component, useState } from '../core/elements.js';
 
-const KEY = 'braid.theme';
+const STORAGE_KEY = 'braid.theme';
 const THEMES = ['auto', 'light', 'dark'];
-const SIGNS = { auto: '◐', light: '☀', dark: '☾' };
+/** @type {Record<string, string>} */
+const ICONS = { auto: '◐', light: '☀', dark: '☾' };
+
+/** @param {string} theme */
+const nameOf = (theme) => (theme === 'auto' ? 'system' : theme);
 
 export const ThemeButton = component(() => {
   const [theme, setTheme] = useState(document.documentElement.dataset.theme ?? 'auto');
@@ -16,11 +20,11 @@ export const ThemeButton = component(() => {
       document.documentElement.dataset.theme = next;
     }
     try {
-      localStorage.setItem(KEY, next);
+      localStorage.setItem(STORAGE_KEY, next);
     } catch {
-      // It lasts as long as the page then.
+      // Storage is unavailable, so the choice lasts until the page is reloaded.
     }
   };
-  const label = `Colours: ${theme === 'auto' ? "the system's" : theme}. Change to ${next}`;
-  return button({ type: 'button', class: 'quiet', 'aria-label': label, title: label, onClick: change }, SIGNS[theme]);
+  const label = `Theme: ${nameOf(theme)}. Switch to ${nameOf(next)}`;
+  return button({ type: 'button', class: 'quiet', 'aria-label': label, title: label, onClick: change }, ICONS[theme]);
 });

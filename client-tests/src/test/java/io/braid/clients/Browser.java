@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
@@ -22,10 +23,10 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** Chromium without a screen, at the console of a node. */
+/** A headless Chromium that displays the console of a node. */
 final class Browser implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final ChromeDriver driver;
     private final String console;
@@ -35,7 +36,7 @@ final class Browser implements AutoCloseable {
         this.console = console;
     }
 
-    /** Whether this machine has a browser, and the program that drives it. */
+    /** Returns whether chromium and chromedriver are on the PATH. */
     static boolean isInstalled() {
         return command("chromium").isPresent() && command("chromedriver").isPresent();
     }
@@ -47,7 +48,7 @@ final class Browser implements AutoCloseable {
                 .findFirst();
     }
 
-    /** @param address of the console, host and port */
+    /** @param address the host and port of the console */
     static Browser open(String address) {
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.ALL);
@@ -55,7 +56,7 @@ final class Browser implements AutoCloseable {
                 .setBinary(command("chromium").orElseThrow().toString())
                 .addArguments(
                         "--headless=new",
-                        "--no-sandbox", // it does not run as root otherwise, as which CI does
+                        "--no-sandbox", // required to run as root, as CI does
                         "--disable-dev-shm-usage",
                         "--disable-background-networking",
                         "--disable-component-update",
@@ -68,14 +69,14 @@ final class Browser implements AutoCloseable {
         return new Browser(new ChromeDriver(service, options), "http://" + address + "/");
     }
 
-    /** A window of that width; a telephone has 360. */
+    /** Sets the viewport width in pixels. A phone is 360 pixels wide. */
     void resize(int width) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", width < 500));
     }
 
-    /** @param address what is behind the #, "topics" for example */
+    /** @param address the route after {@code #/}, such as "topics" */
     void go(String address) {
         driver.get(console + "#/" + address);
     }
@@ -93,21 +94,21 @@ final class Browser implements AutoCloseable {
         return driver.getCurrentUrl().substring(console.length());
     }
 
-    /** The first element that fits and is shown, as soon as there is one. */
+    /** Waits for the first visible element that matches a selector. */
     WebElement find(String css) {
         return await(css, () -> driver.findElements(By.cssSelector(css)).stream()
                 .filter(WebElement::isDisplayed)
                 .findFirst());
     }
 
-    /** What can be pressed under a name. */
+    /** Waits for a link, button or summary with the given text. */
     WebElement control(String name) {
         return await("control " + name, () -> driver.findElements(By.cssSelector("a, button, summary")).stream()
                 .filter(one -> one.isDisplayed() && one.getText().equals(name))
                 .findFirst());
     }
 
-    /** What is typed into under a label. */
+    /** Waits for a form field whose label starts with the given text. */
     WebElement field(String label) {
         return await("field " + label, () -> driver.findElements(By.cssSelector("input, select, textarea")).stream()
                 .filter(one -> one.isDisplayed() && one.getAccessibleName().startsWith(label))
@@ -122,7 +123,7 @@ final class Browser implements AutoCloseable {
         field.sendKeys(Keys.chord(Keys.CONTROL, "a"), text);
     }
 
-    /** Waits until the page shows a text. */
+    /** Waits until the page contains the text. */
     void awaitText(String text) {
         await("text \"" + text + "\"", () -> text().contains(text) ? Optional.of(text) : Optional.empty());
     }
@@ -135,37 +136,32 @@ final class Browser implements AutoCloseable {
         return driver.findElements(By.cssSelector(css));
     }
 
-    /** What a script in the page returns; it may be a promise. */
+    /** Runs a script in the page and returns its result, awaiting it if it is a promise. */
     Object run(String script) {
         return driver.executeAsyncScript("const done = arguments[0]; (async () => {" + script
                 + "})().then(done, (error) => done(String(error)));");
     }
 
-    /** What the browser complained about since the last call: scripts that fail, and what the policy of the page forbids. */
-    List<String> complaints() {
+    /** Returns the browser's warnings and errors since the last call, such as script failures and content security policy violations. */
+    List<String> warnings() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                 .map(LogEntry::getMessage)
                 .toList();
     }
 
-    <T> T await(String what, Supplier<Optional<T>> look) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() < end) {
-            Optional<T> found = look(look);
-            if (found.isPresent()) {
-                return found.get();
-            }
-            LockSupport.parkNanos(PAUSE.toNanos());
-        }
-        throw new AssertionError("no " + what + " at " + address() + ", which shows:\n" + text());
-    }
-
-    private static <T> Optional<T> look(Supplier<Optional<T>> look) {
+    <T> T await(String description, Supplier<Optional<T>> probe) {
         try {
-            return look.get();
-        } catch (StaleElementReferenceException e) { // drawn anew meanwhile
-            return Optional.empty();
+            return Awaitility.await()
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(POLL_INTERVAL)
+                    .atMost(TIMEOUT)
+                    .ignoreException(StaleElementReferenceException.class) // the page was rendered again
+                    .until(probe::get, Optional::isPresent)
+                    .orElseThrow();
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("no " + description + " at " + address() + ", which shows:\n" + text(), e);
         }
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
-/** The console of a node in a real browser, used as people do. Where there is no browser, nothing is tested. */
+/** Drives the console of a node in a real browser. Skipped if no browser is installed. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleTest {
     private static final String MARKUP = "<img src=x onerror=\"window.marked=1\"><b>bold</b>";
@@ -45,14 +45,14 @@ class ConsoleTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        assumeTrue(Browser.isInstalled(), "the console is not tested: there is no chromium with a chromedriver here");
+        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are not installed");
         data = folder;
         server = BraidServer.start(data);
         browser = Browser.open(server.adminAddress());
         write("shop.orders", "customer-1", "{\"total\": 9007199254740993123}");
         write("shop.payments", "customer-1", "paid");
         write(LONG_NAME, "k", "مرحبا 🌻");
-        read("billing", "shop.orders");
+        createGroup("billing", "shop.orders");
     }
 
     @AfterAll
@@ -79,15 +79,15 @@ class ConsoleTest {
         }
     }
 
-    /** Makes a group that has read nothing of a topic yet; of a fresh node the first group. */
-    private void read(String group, String topic) throws Exception {
+    /** Creates a group whose offsets are at the start of a topic. Also works for the first group of a new node. */
+    private void createGroup(String group, String topic) throws Exception {
         String path = "/v1/groups/" + URLEncoder.encode(group, UTF_8).replace("+", "%20") + "/offsets";
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.adminAddress() + path))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString("{\"to\": \"earliest\", \"topic\": \"" + topic + "\"}"))
                 .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -103,17 +103,17 @@ class ConsoleTest {
                     topics/shop.orders/settings   | retention.ms
                     groups                        | billing
                     groups/billing                | shop.orders:0
-                    shards                        | leads
+                    shards                        | Leader
                     configuration                 | log.dirs
                     """)
-    void everyPageFitsScreenAndTelephone(String address, String content) {
-        browser.complaints(); // those of other tests
+    void everyPageFitsDesktopAndPhoneScreens(String address, String content) {
+        browser.warnings(); // discards the warnings of other tests
         for (int width : new int[] {1280, 360}) {
             browser.resize(width);
             browser.go(address);
             browser.awaitText(content);
             assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
-                    .as("all of it fits " + width)
+                    .as("the page fits a width of " + width)
                     .isEqualTo(true);
         }
         assertThat(browser.all("main :is(a, button, input, select, textarea)"))
@@ -121,13 +121,13 @@ class ConsoleTest {
                 .allSatisfy(one -> assertThat(one.getAccessibleName())
                         .as(one.getDomProperty("outerHTML"))
                         .isNotBlank());
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.warnings()).isEmpty();
     }
 
     @Test
-    void whatPeopleWriteIsTextAndNoMarkup() throws Exception {
+    void userContentIsRenderedAsText() throws Exception {
         write("marked", MARKUP, MARKUP, "{\"html\": \"" + MARKUP.replace("\"", "\\\"") + "\"}");
-        read(MARKUP, "marked");
+        createGroup(MARKUP, "marked");
         browser.resize(1280);
         browser.go("topics/marked");
         browser.awaitText(MARKUP);
@@ -144,18 +144,18 @@ class ConsoleTest {
     }
 
     @Test
-    void tailGoesOnWhereItWasWhenTheNodeIsBack() throws Exception {
+    void tailResumesAfterANodeRestart() throws Exception {
         write("followed", "k", "value-0", "value-1");
         browser.resize(1280);
         browser.go("topics/followed");
-        browser.awaitText("Following");
+        browser.awaitText("Streaming");
         browser.awaitText("value-1");
         write("followed", "k", "value-2");
         browser.awaitText("value-2");
 
         String address = server.adminAddress();
         server.close();
-        browser.awaitText("This node does not answer");
+        browser.awaitText("This node is not responding");
         server = BraidServer.start(data, "admin.listener", address);
         write("followed", "k", "value-3", "value-4");
 
@@ -163,23 +163,23 @@ class ConsoleTest {
         List<String> shown =
                 browser.all("td.value").stream().map(WebElement::getText).toList();
         assertThat(shown).containsExactly("value-4", "value-3", "value-2", "value-1", "value-0");
-        assertThat(browser.text()).doesNotContain("does not answer");
+        assertThat(browser.text()).doesNotContain("is not responding");
     }
 
     @Test
-    void consoleWorksBelowThePathPrefixOfAProxy() throws Exception {
+    void consoleWorksUnderAProxyPathPrefix() throws Exception {
         write("proxied", "k", "before");
         browser.resize(1280);
         try (PrefixProxy proxy = new PrefixProxy(server.adminAddress())) {
             browser.load(proxy.url() + "#/topics/proxied");
-            browser.awaitText("Following");
+            browser.awaitText("Streaming");
             assertThat(browser.run("return location.href")).isEqualTo(proxy.url() + "/#/topics/proxied");
             write("proxied", "k", "streamed");
             browser.awaitText("streamed");
 
             browser.press("w");
             browser.field("Value").sendKeys("posted");
-            browser.control("Write").click();
+            browser.control("Produce").click();
             browser.awaitText("partition 0, offset 2");
         } finally {
             browser.go("");
@@ -187,10 +187,10 @@ class ConsoleTest {
     }
 
     @Test
-    void topicIsMadeWrittenSearchedAndDeleted() {
+    void topicCanBeCreatedWrittenSearchedAndDeleted() {
         browser.resize(1280);
         browser.go("topics");
-        browser.control("Create a topic").click();
+        browser.control("Create topic").click();
         browser.field("Name").sendKeys("made.here");
         browser.field("Partitions").sendKeys("3");
         browser.control("Create").click();
@@ -200,38 +200,38 @@ class ConsoleTest {
         browser.field("Key").sendKeys("k1");
         browser.field("Value").sendKeys("first 🌻");
         browser.field("Headers").sendKeys("source: web");
-        browser.control("Write").click();
+        browser.control("Produce").click();
         browser.find("dialog p a").click();
         browser.awaitText("source");
         browser.press(Keys.ESCAPE);
         browser.awaitText("first 🌻");
 
-        browser.field("From").sendKeys("the beginning");
-        browser.field("Value has").sendKeys("first", Keys.ENTER);
-        browser.awaitText("1 record in the");
-        browser.replace(browser.field("Value has"), "second" + Keys.ENTER);
-        browser.awaitText("No record from there on fits");
+        browser.field("Start from").sendKeys("Earliest");
+        browser.field("Value contains").sendKeys("first", Keys.ENTER);
+        browser.awaitText("Found 1 record in");
+        browser.replace(browser.field("Value contains"), "second" + Keys.ENTER);
+        browser.awaitText("No matching records after this position");
         browser.back();
-        browser.awaitText("1 record in the");
+        browser.awaitText("Found 1 record in");
 
         browser.control("Delete").click();
-        browser.awaitText("Its 3 partitions with 1 record");
-        browser.control("Delete it").click();
+        browser.awaitText("deletes 3 partitions with 1 record");
+        browser.control("Delete topic").click();
         browser.awaitText("made.here was deleted");
         assertThat(browser.address()).isEqualTo("#/topics");
     }
 
     @Test
-    void groupIsSetToWhereItReads() throws Exception {
+    void groupOffsetsCanBeReset() throws Exception {
         write("reset", "k", "a", "b", "c");
-        read("resetting", "reset");
+        createGroup("resetting", "reset");
         browser.resize(1280);
         browser.go("groups/resetting");
-        browser.awaitText("to read 3");
-        browser.control("Set where it reads").click();
-        browser.field("It goes on from").sendKeys("the end");
-        browser.control("Set").click();
-        browser.awaitText("to read 0");
+        browser.awaitText("Lag 3");
+        browser.control("Reset offsets").click();
+        browser.field("Reset to").sendKeys("Latest");
+        browser.control("Reset").click();
+        browser.awaitText("Lag 0");
         write("reset", "k", "d");
 
         Properties reader = client();
@@ -248,7 +248,7 @@ class ConsoleTest {
     }
 
     @Test
-    void keysReachEveryPageAndTheSearch() throws Exception {
+    void keyboardShortcutsNavigateAndSearch() throws Exception {
         try (var admin = Admin.create(client())) {
             admin.createTopics(IntStream.range(0, 20)
                             .mapToObj(i -> new NewTopic("many." + i, 1, (short) 1))
@@ -260,7 +260,7 @@ class ConsoleTest {
         browser.go("");
         browser.awaitText("Brokers");
         browser.press("?");
-        browser.awaitText("React to these keys");
+        browser.awaitText("Enable keyboard shortcuts");
         browser.press(Keys.ESCAPE);
         browser.press("g", "t");
         browser.awaitText("many.");
@@ -272,7 +272,7 @@ class ConsoleTest {
         assertThat(browser.address()).isEqualTo("#/topics/many.10");
         assertThat(browser.run("return document.activeElement.textContent")).isEqualTo("many.10");
         browser.back();
-        browser.awaitText("Create a topic");
+        browser.awaitText("Create topic");
     }
 
     @ParameterizedTest
@@ -286,14 +286,14 @@ class ConsoleTest {
         "25:00, ",
         "soon, "
     })
-    void timesAreReadAsPeopleWriteThem(String text, String expected) {
+    void parsesCommonTimeFormats(String text, String expected) {
         browser.go("topics");
         Object read = browser.run(
                 """
-                const { readMoment } = await import('/core/moment.js');
-                const { day, moment } = await import('/core/format.js');
-                const at = readMoment('%s', new Date(2026, 11, 21, 16).getTime());
-                return at === undefined ? null : `${day(at)} ${moment(at)}`;
+                const { parseTime } = await import('/core/parse-time.js');
+                const { day, clockMillis } = await import('/core/format.js');
+                const at = parseTime('%s', new Date(2026, 11, 21, 16).getTime());
+                return at === undefined ? null : `${day(at)} ${clockMillis(at)}`;
                 """
                         .formatted(text));
         assertThat(read).isEqualTo(expected);

@@ -1,5 +1,9 @@
-/** 0,1,2,5 is 0-2,5. */
+/**
+ * Formats sorted partition numbers as ranges: 0, 1, 2 and 5 become "0-2,5".
+ * @param {number[]} partitions
+ */
 export function ranges(partitions) {
+  /** @type {[first: number, last: number][]} */
   const all = [];
   for (const partition of partitions) {
     const last = all.at(-1);

@@ -1,0 +1,83 @@
+/** Modal dialogs, either a side panel or a centered box. The browser traps the focus in them and restores it afterwards. */
+import { button, component, dialog, div, footer, form, h2, header, useLayoutEffect, useRef, useState } from '../core/elements.js';
+import { toFailure } from '../core/api.js';
+import { fieldsOf } from '../core/form.js';
+import { ErrorMessage } from './states.js';
+
+/** @import { Failure } from '../core/api.js' */
+
+/** @typedef {{ title: string, actions?: Ui.Child, onClose: () => void, kind?: 'panel' | 'modal', children?: Ui.Child }} DialogProps */
+
+export const Dialog = component((/** @type {DialogProps} */ { title, actions, onClose, kind = 'panel', children }) => {
+  /** @type {Ui.Ref<HTMLDialogElement>} */
+  const ref = useRef(null);
+  useLayoutEffect(() => {
+    const element = /** @type {HTMLDialogElement} */ (ref.current);
+    element.showModal();
+    // Never focus a button, which Enter could trigger by accident.
+    /** @type {HTMLElement | null} */
+    const field = element.querySelector('form :is(input, textarea, select)');
+    (field ?? element.querySelector('h2'))?.focus();
+    return () => element.close();
+  }, []);
+  return dialog(
+    {
+      ref,
+      class: kind,
+      'aria-labelledby': `${kind}-title`,
+      onCancel: (event) => {
+        event.preventDefault();
+        onClose();
+      },
+      onMouseDown: (event) => event.target === ref.current && onClose(),
+    },
+    div(
+      { class: 'frame' },
+      header(
+        h2({ id: `${kind}-title`, tabIndex: -1 }, title),
+        div({ class: 'actions' }, actions, button({ type: 'button', class: 'quiet', 'aria-label': 'Close', onClick: onClose }, '✕')),
+      ),
+      children,
+    ),
+  );
+});
+
+/**
+ * @typedef {object} FormDialogProps
+ * @property {string} title
+ * @property {string} label the label of the submit button
+ * @property {boolean} [danger] whether the action is irreversible
+ * @property {(fields: Record<string, string>) => Promise<void>} onSubmit the dialog shows any error that it throws
+ * @property {() => void} onClose
+ * @property {Ui.Child} [children]
+ */
+
+/** A form or a confirmation. */
+export const FormDialog = component((/** @type {FormDialogProps} */ { title, label, danger, onSubmit, onClose, children }) => {
+  const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
+  const [busy, setBusy] = useState(false);
+  /** @param {Event & { currentTarget: HTMLFormElement }} event */
+  const submit = async (event) => {
+    event.preventDefault();
+    setBusy(true);
+    setFailure(undefined);
+    try {
+      await onSubmit(fieldsOf(event.currentTarget));
+    } catch (error) {
+      setFailure(toFailure(error));
+    }
+    setBusy(false);
+  };
+  return Dialog(
+    { title, onClose, kind: 'modal' },
+    form(
+      { onSubmit: submit },
+      children,
+      failure && ErrorMessage({ failure }),
+      footer(
+        button({ type: 'button', onClick: onClose }, 'Cancel'),
+        button({ type: 'submit', class: danger ? 'danger' : 'primary', disabled: busy }, busy ? 'Working…' : label),
+      ),
+    ),
+  );
+});

@@ -1,0 +1,209 @@
+// Global types for the JSDoc annotations of the web console.
+
+interface Window {
+  preact: typeof import('preact');
+  preactHooks: typeof import('preact/hooks');
+}
+
+declare namespace Ui {
+  type Node = import('preact').VNode<any>;
+  type Child = Node | string | number | boolean | null | undefined | Child[];
+  type Ref<T> = import('preact').RefObject<T>;
+  type Tags = import('preact').JSX.IntrinsicElements;
+
+  /** Creates an element from optional attributes and any number of children. */
+  interface Element<Attributes> {
+    (attributes: Attributes & { 'data-key'?: string }, ...children: Child[]): Node;
+    (...children: Child[]): Node;
+  }
+
+  type Component<Props> = {} extends Props
+    ? (props?: Props & import('preact').Attributes, ...children: Child[]) => Node
+    : (props: Props & import('preact').Attributes, ...children: Child[]) => Node;
+
+  /** The query parameters of the current route. */
+  type Query = Record<string, string | undefined>;
+
+  /** Query parameters for a link or a request. */
+  type Params = Record<string, string | number | boolean | null | undefined>;
+
+  interface Column<Row> {
+    title: string;
+    cell: (row: Row) => Child;
+    /** CSS classes: `number` aligns digits, `wide` is hidden on phones, and `name` wraps long names. */
+    kind?: string;
+  }
+}
+
+/** The responses of the REST API, as far as the console uses them. See openapi.json. */
+declare namespace Api {
+  interface Page {
+    next?: string;
+  }
+
+  interface Broker {
+    id: number;
+    host: string;
+    port: number;
+    rack?: string;
+    state: 'up' | 'fenced' | 'draining';
+    leads: number;
+    shards: number;
+    diskUsed?: number;
+    diskTotal?: number;
+  }
+
+  interface HealthIssue {
+    severity: 'error' | 'warning';
+    subject: string;
+    message: string;
+    action: string;
+  }
+
+  interface Overview {
+    clusterId: string;
+    nodeId: number;
+    version?: string;
+    metadataVersion: number;
+    topics: number;
+    partitions: number;
+    brokers: Broker[];
+    controller: { leader: number; voters: number[] };
+    rates: Record<string, number | undefined>;
+    attention: HealthIssue[];
+  }
+
+  interface History {
+    from: number;
+    stepMs: number;
+    series: Record<string, number[]>;
+  }
+
+  interface Shard {
+    id: number;
+    pool: number;
+    leader: number;
+    replicas: number[];
+    inSync: number[];
+    moving?: { to: number[]; progress?: number };
+    bytes?: number;
+  }
+
+  interface ShardPage extends Page {
+    shards: Shard[];
+  }
+
+  interface Setting {
+    key: string;
+    value: string | null;
+    source: string;
+    readOnly?: boolean;
+    secret?: boolean;
+    documentation: string | null;
+  }
+
+  interface Topic {
+    name: string;
+    partitions: number;
+    replicationFactor: number;
+    view?: string;
+    internal?: boolean;
+    records?: number;
+    bytes?: number;
+    settings: Setting[];
+  }
+
+  /** A topic, which has a name, or a branch of the topic tree, which has a prefix. */
+  type TopicEntry = ({ name: string; prefix?: undefined } | { name?: undefined; prefix: string }) & {
+    topics?: number;
+    partitions?: number;
+    records?: number;
+    bytes?: number;
+  };
+
+  interface TopicPage extends Page {
+    topics: { name: string; partitions: number }[];
+  }
+
+  interface TopicTreePage extends Page {
+    levels: TopicEntry[];
+  }
+
+  interface Partition {
+    partition: number;
+    shard: number;
+    leader: number;
+    replicas: number[];
+    inSync: number[];
+    start?: number;
+    end?: number;
+    records?: number;
+    bytes: number;
+  }
+
+  interface PartitionPage extends Page {
+    partitions: Partition[];
+  }
+
+  interface Binary {
+    base64: string;
+  }
+
+  /** A key or value, as returned with `as=text`. */
+  type Value = string | Binary | null;
+
+  interface Position {
+    partition: number;
+    offset: number;
+  }
+
+  interface TopicRecord extends Position {
+    timestamp: number;
+    key: Value;
+    value: Value;
+    headers: { name: string; value: Value }[];
+    size: number;
+    truncated?: boolean;
+  }
+
+  interface RecordPage {
+    records: TopicRecord[];
+    cursor: string;
+    scannedBytes: number;
+    end: boolean;
+  }
+
+  interface GroupPage extends Page {
+    groups: { id: string; type: string; state: string; members?: number }[];
+  }
+
+  interface Member {
+    id: string;
+    clientId: string;
+    host: string;
+    partitions: number;
+  }
+
+  interface GroupPartition {
+    topic: string;
+    partition: number;
+    committed?: number;
+    end?: number;
+    lag?: number;
+    lagMs?: number;
+    member?: string;
+  }
+
+  interface Group extends Page {
+    id: string;
+    state: string;
+    assignor: string;
+    coordinator: number;
+    members: Member[];
+    lag: number;
+    lagIsPartial?: boolean;
+    lagMs?: number;
+    history: { from: number; stepMs: number; lag: (number | null)[] };
+    partitions: GroupPartition[];
+  }
+}
