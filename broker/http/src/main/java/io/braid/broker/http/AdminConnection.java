@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
  * Serves the requests of one connection, one at a time. The service receives a request when its headers have arrived, and the connection reads no further
  * until the service requests the body or responds. Receiving, responding and sending each have a timeout. Owned by the event loop of its connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel close it
+@SuppressWarnings("FutureReturnValueIgnored") // a channel failure closes the channel
 final class AdminConnection extends ChannelInboundHandlerAdapter {
-    /** For a response below {@code /v1} to be built and sent; the routes have a shorter timeout of their own. */
+    /** The time allowed to build and send a response under {@code /v1}. The routes have their own, shorter timeout. */
     private static final Duration INTERFACE_TIMEOUT = Duration.ofSeconds(90);
 
     private static final HttpDecoderConfig DECODING = new HttpDecoderConfig()
@@ -53,9 +53,10 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             .setMaxHeaderSize(HttpLimits.MAX_HEADER_BYTES)
             .setHeadersFactory(CountedHeaders.FACTORY)
             .setTrailersFactory(CountedHeaders.FACTORY)
-            .setStrictLineParsing(false); // what is typed into nc ends its lines in a bare LF
+            .setStrictLineParsing(false); // requests typed into nc end their lines with a bare LF
 
-    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class); // whose repeated lines are counted
+    private static final Logger LOG =
+            LoggerFactory.getLogger(AdminServer.class); // repeated lines of this logger are rate-limited
 
     private final SocketChannel channel;
     private final HttpService service;
@@ -87,8 +88,8 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     /**
      * Serves a new connection.
      *
-     * @param handshakes among which that of the connection takes its turn, if there is TLS
-     * @param timeout for the headers of the next request to arrive, and again for its body
+     * @param handshakes the queue in which the connection's TLS handshake waits, if it uses TLS
+     * @param timeout the time allowed for the headers of the next request to arrive, and again for its body
      */
     static void serve(
             SocketChannel channel,
@@ -100,7 +101,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         AdminConnection connection = new AdminConnection(channel, service, security, connections, timeout);
         ChannelPipeline pipeline = channel.pipeline();
         BiConsumer<ChannelHandlerContext, String> refusal =
-                (context, what) -> connection.reject(HttpResponseStatus.BAD_REQUEST, what);
+                (context, reason) -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
         security.tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), handshakes, refusal)));
         pipeline.addLast(new ForeignRequest(refusal), connection.gate, new HttpServerCodec(DECODING), connection);
     }
@@ -111,7 +112,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         connections.add(channel);
     }
 
-    /** The time until its handshake has its turn is not the client's. */
+    /** Suspends the timeout while the TLS handshake is queued, because the client does not cause that delay. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event == HandshakeTurn.AWAITED) {
@@ -185,7 +186,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     private void start(HttpRequest head) throws SSLException {
         current = new Current(head, new Request(head.method().name(), head.uri(), head.headers(), peer()));
         if (head.protocolVersion().majorVersion() != 1) {
-            reject(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "a request in another version than HTTP/1");
+            reject(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
         } else if (current.acceptsBody(HttpUtil.getContentLength(head, 0L))) {
             if (current.forInterface) {
                 closeAfter(INTERFACE_TIMEOUT);
@@ -221,32 +222,32 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         if (cause instanceof TooLongHttpLineException) {
             reject(
                     HttpResponseStatus.REQUEST_URI_TOO_LONG,
-                    "a request line of more than " + HttpLimits.MAX_LINE_BYTES + " bytes");
+                    "the request line exceeds " + HttpLimits.MAX_LINE_BYTES + " bytes");
         } else if (cause instanceof TooLongHttpHeaderException) {
             reject(
                     HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                    "headers of more than " + HttpLimits.MAX_HEADER_BYTES + " bytes or " + HttpLimits.MAX_HEADER_FIELDS
-                            + " fields");
+                    "the request headers exceed " + HttpLimits.MAX_HEADER_BYTES + " bytes or "
+                            + HttpLimits.MAX_HEADER_FIELDS + " fields");
         } else {
-            reject(HttpResponseStatus.BAD_REQUEST, "no HTTP request");
+            reject(HttpResponseStatus.BAD_REQUEST, "malformed HTTP request");
         }
     }
 
     private void fail(Throwable cause) {
         LOG.error("event=http_request_failed", cause);
-        reject(HttpResponseStatus.INTERNAL_SERVER_ERROR, "an internal error; see the log of the node");
+        reject(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
     }
 
     /** Responds with an error, unless the request already has a response, and ends the connection. */
-    private void reject(HttpResponseStatus status, String what) {
+    private void reject(HttpResponseStatus status, String reason) {
         if (closing) {
             return;
         }
-        LOG.info("connection closed reason=\"{}\" listener=admin remote={}", what, channel.remoteAddress());
+        LOG.info("connection closed reason=\"{}\" listener=admin remote={}", reason, channel.remoteAddress());
         boolean responded = current != null && current.responded;
         Answer answer = current != null && current.forInterface
-                ? Answer.error(status, "REFUSED", what)
-                : Answer.of(status, what);
+                ? Answer.error(status, "REFUSED", reason)
+                : Answer.of(status, reason);
         if (current != null) {
             current.responded = true;
         }
@@ -274,7 +275,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         private final HttpRequest head;
         private final Request request;
         private final boolean forInterface;
-        private RequestBody body; // not null while the service waits for it
+        private RequestBody body; // non-null while the service waits for the body
         private long receivedBytes;
         private boolean awaitsContinue;
         private boolean admitted;
@@ -328,7 +329,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         boolean acceptsBody(long bytes) {
             int limit = forInterface ? HttpLimits.MAX_BODY_BYTES : HttpLimits.MAX_IGNORED_BODY_BYTES;
             if (bytes > limit) {
-                reject(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "a body of more than " + limit + " bytes");
+                reject(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "the request body exceeds " + limit + " bytes");
             }
             return bytes <= limit;
         }

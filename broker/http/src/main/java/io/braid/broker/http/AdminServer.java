@@ -34,14 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP listener of a node: {@code /metrics}, {@code /healthz}, {@code /readyz}, the console, and the interface below {@code /v1}, which opens
- * later. It has dedicated threads. Concurrent scrapes share one result and one thread, so they delay neither the node nor its probes. Thread-safe.
+ * The HTTP listener of a node. It serves {@code /metrics}, {@code /healthz}, {@code /readyz}, the console, and the REST
+ * API under {@code /v1}, which is enabled later in startup. It has dedicated threads. Concurrent scrapes share one
+ * result and one thread, so they delay neither the node nor its probes. Thread-safe.
  */
 public final class AdminServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-    /** Longer than the usual 15 s and 20 s between two scrapes, so that they can share a connection. */
+    /** Longer than the usual scrape intervals of 15 s and 20 s, so that scrapers can reuse their connection. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
 
     private static final long CLOSE_MS = 2000;
@@ -59,7 +60,7 @@ public final class AdminServer implements AutoCloseable {
             1, new DefaultThreadFactory("admin-network", true), NioIoHandler.newFactory());
     private final ExecutorService threads = pool("admin");
     private final ExecutorService scrapes = pool("admin-metrics");
-    /** Requests that share the next scrape. Guarded by itself. */
+    /** The requests that share the next scrape. Guarded by the list's own monitor. */
     private final List<Exchange> scrapers = new ArrayList<>();
 
     private final Scrape metrics;
@@ -84,14 +85,15 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves.
+     * Binds the address and starts serving. The callbacks run on this server's threads.
      *
-     * @param address port 0 picks a free one
-     * @param metrics called by a thread of this server for each scrape
-     * @param notReady why the node does not serve; empty while it does; called by a thread of this server
-     * @param failure why the node has to stop; empty while it does not; called by a thread of this server
-     * @param security TLS, or none. With TLS, metrics and health are there without it too, unless everybody has to show a certificate
-     * @throws IOException when the address cannot be bound; its message names the address and the key
+     * @param address the address to bind; port 0 selects a free port
+     * @param metrics called for each scrape
+     * @param notReady the reason why the node is not ready, or empty if it is ready
+     * @param failure the reason why the node must stop, or empty if it is healthy
+     * @param security the TLS settings, if any. With TLS, metrics and health checks remain available in plaintext
+     *     unless client certificates are required
+     * @throws IOException if the address cannot be bound; the message names the address and the configuration key
      */
     public static AdminServer start(
             InetSocketAddress address,
@@ -103,7 +105,10 @@ public final class AdminServer implements AutoCloseable {
         return start(address, metrics, notReady, failure, security, PATIENCE);
     }
 
-    /** With another time for the next request of a connection to come, be answered and be read. */
+    /**
+     * Starts a server with a custom timeout for receiving the next request of a connection, handling it and sending the
+     * response.
+     */
     static AdminServer start(
             InetSocketAddress address,
             Scrape metrics,
@@ -150,17 +155,17 @@ public final class AdminServer implements AutoCloseable {
                 new DefaultThreadFactory(name, true));
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress localAddress() {
         return (InetSocketAddress) acceptor.localAddress();
     }
 
-    /** From now on requests below {@code /v1} go there. */
+    /** Routes all subsequent requests under {@code /v1} to the service. */
     public void open(HttpService service) {
         api = service;
     }
 
-    /** Whether a request is for what {@link #open} opens. */
+    /** Returns whether a path belongs to the REST API, which {@link #open} enables. */
     static boolean isInterface(String path) {
         return path.startsWith(INTERFACE)
                 && (path.length() == INTERFACE.length() || "/?".indexOf(path.charAt(INTERFACE.length())) >= 0);
@@ -170,7 +175,7 @@ public final class AdminServer implements AutoCloseable {
         exchange.answer(Answer.error(
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
                         "BROKER_NOT_AVAILABLE",
-                        "there is no broker here, or it is starting: /readyz tells")
+                        "no broker is ready on this node; check /readyz")
                 .with("retry-after", "1"));
     }
 
@@ -186,7 +191,7 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            exchange.answer(Answer.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD"));
+            exchange.answer(Answer.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "method not allowed; use GET or HEAD"));
             return;
         }
         try {
@@ -196,7 +201,7 @@ public final class AdminServer implements AutoCloseable {
                 threads.execute(() -> respond(List.of(exchange), () -> answer(request)));
             }
         } catch (RejectedExecutionException e) {
-            exchange.answer(Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many requests at once"));
+            exchange.answer(Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many concurrent requests"));
         }
     }
 
@@ -226,7 +231,7 @@ public final class AdminServer implements AutoCloseable {
             answer = source.get();
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error("event=http_request_failed", e);
-            answer = Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "an internal error; see the log of the node");
+            answer = Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
         }
         for (Exchange exchange : exchanges) {
             exchange.answer(Preconditions.of(exchange.request()).applyToRead(answer));
@@ -253,12 +258,12 @@ public final class AdminServer implements AutoCloseable {
             metrics.writeTo(body);
         } catch (IOException | RuntimeException e) {
             LOG.warn("event=scrape-failed reason=\"{}\"", e.toString());
-            return Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "the metrics cannot be read: " + e);
+            return Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "cannot collect the metrics: " + e);
         }
         return Answer.metrics(body.toString());
     }
 
-    /** Closes the listener and its connections at once. */
+    /** Closes the listener and its connections immediately. */
     @Override
     public void close() {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 
-/** What is said to a request. Immutable. */
+/** An HTTP response. Immutable. */
 public final class Answer {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
@@ -62,11 +62,7 @@ public final class Answer {
         return of(HttpResponseStatus.OK, PROMETHEUS, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * An answer with a body.
-     *
-     * @param body is not copied
-     */
+    /** Creates a response with a body. The array is not copied. */
     public static Answer of(HttpResponseStatus status, String type, byte[] body) {
         return new Answer(status, Map.of("content-type", type), body);
     }
@@ -75,7 +71,7 @@ public final class Answer {
     public static Answer json(HttpResponseStatus status, JsonBody body) {
         ResponseBuffer bytes = new ResponseBuffer();
         write(body, bytes);
-        bytes.write('\n'); // for whoever reads it in a terminal
+        bytes.write('\n'); // for readability in a terminal
         return of(status, JSON, bytes.toByteArray())
                 .with("x-content-type-options", "nosniff")
                 .with("cache-control", "no-store");
@@ -85,7 +81,7 @@ public final class Answer {
         return json(HttpResponseStatus.OK, body);
     }
 
-    /** What all errors of the interface look like. */
+    /** Builds a response in the error format of the REST API. */
     static Answer error(HttpResponseStatus status, String code, String message) {
         return json(status, out -> {
             out.writeStartObject();
@@ -107,9 +103,9 @@ public final class Answer {
     }
 
     /**
-     * Events that go on until one side ends them.
+     * Creates a response with server-sent events, which continues until either side ends it.
      *
-     * @param source is given the stream once it has begun; on the event loop
+     * @param source receives the stream on the event loop once it has started
      */
     public static Answer events(Consumer<EventStream> source) {
         return new Answer(
@@ -117,30 +113,30 @@ public final class Answer {
                 Map.of(
                         "content-type", "text/event-stream",
                         "cache-control", "no-store",
-                        "x-accel-buffering", "no", // what nginx would do
+                        "x-accel-buffering", "no", // disables response buffering in nginx
                         "x-content-type-options", "nosniff"),
                 NOTHING,
                 Optional.of(source));
     }
 
-    /** Who sends events, if that is what it has. */
+    /** Returns the event source, or empty if this response is not an event stream. */
     public Optional<Consumer<EventStream>> events() {
         return events;
     }
 
-    /** Nothing to say but the status. */
+    /** Creates a response without a body. */
     public static Answer empty(HttpResponseStatus status) {
         return new Answer(status, Map.of(), NOTHING);
     }
 
-    /** The same with another header. */
+    /** Returns a copy with an additional header. */
     public Answer with(String header, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(header, value);
         return new Answer(status, more, body, events);
     }
 
-    /** @param name in lower case */
+    /** Returns the value of a header. The name must be in lower case. */
     Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name));
     }
@@ -153,7 +149,7 @@ public final class Answer {
         return status;
     }
 
-    /** What comes before the events. */
+    /** Returns the status line and headers that precede the events. */
     HttpResponse beginning(boolean chunked) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
         headers.forEach((name, value) -> response.headers().set(name, value));

@@ -14,13 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files of the console, which lie on the class path. They are read once, by the thread that asks first. Thread-safe. */
+/** Serves the console's files from the class path. Each file is read on first use and then cached. Thread-safe. */
 final class ConsoleFiles {
     private static final String FOLDER = "/console";
     private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9_-][A-Za-z0-9._/-]{0,199}");
     private static final Pattern INLINE_SCRIPT = Pattern.compile("<script>([^<]*)</script>");
 
-    /** Also what may be served at all: folders, for example, have no type. */
+    /** Content types by file extension. Paths with any other extension, including directories, are not served. */
     private static final Map<String, String> TYPES = Map.ofEntries(
             Map.entry("html", "text/html; charset=utf-8"),
             Map.entry("css", "text/css; charset=utf-8"),
@@ -34,7 +34,10 @@ final class ConsoleFiles {
             Map.entry("ico", "image/x-icon"),
             Map.entry("woff2", "font/woff2"));
 
-    /** Nothing from elsewhere, no other site around it, and nothing inline except the script whose hash replaces the placeholder. */
+    /**
+     * Forbids resources from other origins, framing by other sites, and all inline code except the script whose hash
+     * replaces the placeholder.
+     */
     private static final String POLICY = String.join(
             "; ",
             "default-src 'none'",
@@ -55,7 +58,9 @@ final class ConsoleFiles {
         return find(path)
                 .orElseGet(() -> request.path().equals("/")
                         ? Answer.of(HttpResponseStatus.OK, "/metrics\n/healthz\n/readyz\n/v1")
-                        : Answer.of(HttpResponseStatus.NOT_FOUND, "there is /metrics, /healthz, /readyz and /v1"));
+                        : Answer.of(
+                                HttpResponseStatus.NOT_FOUND,
+                                "not found; this listener serves /metrics, /healthz, /readyz and /v1"));
     }
 
     private Optional<Answer> find(String path) {
@@ -104,7 +109,7 @@ final class ConsoleFiles {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JVM has it
+            throw new IllegalStateException(e); // every JVM provides SHA-256
         }
     }
 }

@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Events on their way to a client (server-sent events). Whoever sends waits until the last piece is out, so that a slow reader costs one piece. Thread-safe.
+ * A stream of server-sent events to one client. The sender waits until the previous chunk has been written, so a slow
+ * client holds at most one chunk in memory. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel close it
+@SuppressWarnings("FutureReturnValueIgnored") // a channel failure closes the channel
 public final class EventStream {
-    /** For a piece to get out; a reader that takes longer has to come again. */
+    /** The time allowed to write one chunk. A slower client is disconnected and must reconnect. */
     private static final long MAX_SECONDS = 120;
 
     private final Channel channel;
@@ -25,13 +26,16 @@ public final class EventStream {
         this.channel = channel;
     }
 
-    /** Adds a condition that is checked before each piece. If it is false, the stream ends without that piece. */
+    /** Adds a condition that is checked before each chunk. If it is false, the stream ends without that chunk. */
     public synchronized void sendOnlyWhile(BooleanSupplier condition) {
         BooleanSupplier earlier = allowed;
         allowed = () -> earlier.getAsBoolean() && condition.getAsBoolean();
     }
 
-    /** Sends a piece. The future completes once it is out, on the event loop; never when the client is gone. */
+    /**
+     * Sends a chunk. The future completes on the event loop once the chunk is written. It never completes if the client
+     * has disconnected.
+     */
     public CompletableFuture<Void> send(byte[] text) {
         CompletableFuture<Void> out = new CompletableFuture<>();
         if (!allowed.getAsBoolean()) {
@@ -60,7 +64,7 @@ public final class EventStream {
         channel.closeFuture().addListener(closed -> action.run());
     }
 
-    /** Ends it; browsers come again by themselves. */
+    /** Ends the stream. Browsers reconnect automatically. */
     public void end() {
         channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
     }

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Recognizes at its first byte a connection that speaks Kafka's protocol or TLS, which the HTTP decoder would take for the beginning of a
- * request that is still to come. Steps out of the way of all others. On the event loop of its connection.
+ * Detects from the first byte that a connection uses the Kafka protocol or TLS, which the HTTP decoder would treat as
+ * an incomplete request. Removes itself from the pipeline of any other connection. Runs on the event loop of its
+ * connection.
  */
 final class ForeignRequest extends ByteToMessageDecoder {
     private final BiConsumer<ChannelHandlerContext, String> refusal;
     private boolean refused;
 
-    /** @param refusal is told what the bytes are; what follows them is dropped */
+    /** @param refusal receives a description of the unexpected protocol; all further input is discarded */
     ForeignRequest(BiConsumer<ChannelHandlerContext, String> refusal) {
         this.refusal = refusal;
     }
@@ -26,15 +27,17 @@ final class ForeignRequest extends ByteToMessageDecoder {
             return;
         }
         switch (in.getUnsignedByte(in.readerIndex())) {
-            case 0 -> // of the length of a frame
-                refuse(context, "a request in Kafka's protocol on the port for HTTP; clients connect to listeners");
-            case TlsOrPlain.HANDSHAKE -> refuse(context, "a TLS handshake on a port for plain HTTP");
-            default -> context.pipeline().remove(this); // which hands on what it has read
+            case 0 -> // the high byte of a Kafka frame's length
+                refuse(
+                        context,
+                        "received a Kafka request on the HTTP port; Kafka clients must connect to an address in listeners");
+            case TlsOrPlain.HANDSHAKE -> refuse(context, "received a TLS handshake on a plaintext HTTP port");
+            default -> context.pipeline().remove(this); // removal passes the buffered bytes to the next handler
         }
     }
 
-    private void refuse(ChannelHandlerContext context, String what) {
+    private void refuse(ChannelHandlerContext context, String reason) {
         refused = true;
-        refusal.accept(context, what);
+        refusal.accept(context, reason);
     }
 }

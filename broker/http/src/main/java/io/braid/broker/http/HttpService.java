@@ -1,8 +1,8 @@
 package io.braid.broker.http;
 
-/** Answers requests. */
+/** Handles HTTP requests. */
 @FunctionalInterface
 public interface HttpService {
-    /** Sees to it that a request is answered, now or later. On the event loop of its connection: must not block. */
+    /** Handles a request and responds now or later. Called on the connection's event loop, so it must not block. */
     void handle(Exchange exchange);
 }

@@ -3,7 +3,7 @@ package io.braid.broker.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 
-/** Writes one JSON value, piece by piece, so that a long list is never there as objects. */
+/** Streams one JSON value, so that a long list is never materialized as objects. */
 @FunctionalInterface
 public interface JsonBody {
     void writeTo(JsonGenerator out) throws IOException;

@@ -15,9 +15,12 @@ import java.util.Set;
  * Limits the connections of the listener and the responses that they hold without authentication. It closes old connections instead of rejecting new ones,
  * so that clients who only occupy connections cannot lock out probes, scrapers or users. Owned by the listener's only event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail in a way that matters
+@SuppressWarnings("FutureReturnValueIgnored") // a failure to close is harmless
 final class OpenConnections {
-    /** So many responses may be unsent whatever their size, or a few scrapers of large metrics would evict one another. */
+    /**
+     * This many responses may be unsent regardless of their size. Otherwise a few scrapers of large metrics would evict
+     * one another.
+     */
     private static final int MIN_UNSENT = 4;
 
     private final Map<Channel, InetAddress> open = new HashMap<>();

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What a client asks. Immutable. */
+/** The method, target and headers of an HTTP request. Immutable. */
 public final class Request {
     /** A second leading slash would turn a path into the name of another host. */
     private static final Pattern PREFIX = Pattern.compile("/(?!/)[A-Za-z0-9._~%/-]{1,255}");
@@ -19,11 +19,11 @@ public final class Request {
     private final Peer peer;
 
     /**
-     * Who asks.
+     * The client that sent a request.
      *
-     * @param encrypted whether nobody can read along
-     * @param shown by a certificate; ANONYMOUS without one
-     * @param loop of the connection
+     * @param encrypted whether the connection uses TLS
+     * @param shown the principal of the client certificate, or ANONYMOUS without one
+     * @param loop the event loop of the connection
      */
     public record Peer(InetSocketAddress address, boolean encrypted, Principal shown, EventLoop loop) {}
 
@@ -40,24 +40,24 @@ public final class Request {
         this.peer = peer;
     }
 
-    /** Proxies send the whole URL. */
+    /** Strips the scheme and host from the absolute URL that a proxy sends. */
     private static String withoutHost(String target) {
         int host = target.startsWith("/") ? -1 : target.indexOf("://");
         int path = host < 0 ? 0 : target.indexOf('/', host + 3);
         return path < 0 ? "/" : target.substring(path);
     }
 
-    /** In upper case. */
+    /** Returns the method in upper case. */
     public String method() {
         return method;
     }
 
-    /** As it was sent, with its escapes. */
+    /** Returns the raw, percent-encoded path. */
     public String path() {
         return path;
     }
 
-    /** As it was sent; "" when there is none. */
+    /** Returns the raw query string, or "" if there is none. */
     public String query() {
         return query;
     }

@@ -16,7 +16,7 @@ final class ResponseBuffer extends OutputStream {
     @Override
     public void write(byte[] bytes, int offset, int length) {
         if (blocks.size() + length > HttpLimits.MAX_RESPONSE_BYTES) {
-            throw new RecordTooLargeException("the response would have more than " + HttpLimits.MAX_RESPONSE_BYTES
+            throw new RecordTooLargeException("the response would exceed " + HttpLimits.MAX_RESPONSE_BYTES
                     + " bytes; lower the limit parameter, or use a Kafka client");
         }
         blocks.write(bytes, offset, length);

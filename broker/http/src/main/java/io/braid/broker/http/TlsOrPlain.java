@@ -11,8 +11,9 @@ import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Begins TLS on a connection whose first byte does, and lets others go on without, unless the listener asks everybody for a certificate. So probes
- * and scrapers need no certificates. On the event loop of its connection.
+ * Starts TLS if the first byte of a connection is a TLS handshake. Other connections continue in plaintext unless the
+ * listener requires client certificates, so probes and scrapers need no certificates. Runs on the event loop of its
+ * connection.
  */
 final class TlsOrPlain extends ByteToMessageDecoder {
     static final int HANDSHAKE = 0x16;
@@ -22,7 +23,7 @@ final class TlsOrPlain extends ByteToMessageDecoder {
     private final BiConsumer<ChannelHandlerContext, String> refusal;
     private boolean refused;
 
-    /** @param refusal is told what is wrong with a connection; what follows is dropped */
+    /** @param refusal receives the reason for rejecting a connection; all further input is discarded */
     TlsOrPlain(SslContext tls, TlsTurns handshakes, BiConsumer<ChannelHandlerContext, String> refusal) {
         this.tls = tls;
         this.handshakes = handshakes;
@@ -35,10 +36,14 @@ final class TlsOrPlain extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
         } else if (in.getUnsignedByte(in.readerIndex()) == HANDSHAKE) {
             context.pipeline()
-                    .replace(this, null, handshakes.handler(context.executor(), () -> tls)); // which gets what was read
+                    .replace(
+                            this,
+                            null,
+                            handshakes.handler(
+                                    context.executor(), () -> tls)); // the TLS handler receives the buffered bytes
         } else if (wantsCertificate(context)) {
             refused = true;
-            refusal.accept(context, "plain text on a port that speaks TLS and asks for a certificate");
+            refusal.accept(context, "received plaintext on a port that requires TLS with a client certificate");
         } else {
             context.pipeline().remove(this);
         }

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a listener that speaks TLS answers to whoever comes without: metrics and health, which are open to all anyway, and the way to TLS for the rest.
- * Stateless.
+ * The policy for plaintext requests on a TLS listener. Metrics and health checks are public and are served; all other
+ * requests are directed to HTTPS. Stateless.
  */
 final class WithoutTls {
     private static final Set<String> OPEN_TO_ALL = Set.of("/metrics", "/healthz", "/readyz");
@@ -16,7 +16,7 @@ final class WithoutTls {
 
     private WithoutTls() {}
 
-    /** Empty when the request may be answered as it came. */
+    /** Returns the response that rejects or redirects the request, or empty if the request may be served. */
     static Optional<Answer> refusal(Request request) {
         if (request.peer().encrypted() || OPEN_TO_ALL.contains(request.path())) {
             return Optional.empty();
@@ -27,9 +27,9 @@ final class WithoutTls {
         String where = host.isEmpty() ? "https" : "https://" + host + request.prefix() + request.path();
         if (AdminServer.isInterface(request.path())) {
             return Optional.of(
-                    Answer.error(HttpResponseStatus.FORBIDDEN, "TLS_REQUIRED", "this port speaks TLS: use " + where));
+                    Answer.error(HttpResponseStatus.FORBIDDEN, "TLS_REQUIRED", "this port requires TLS; use " + where));
         }
-        Answer answer = Answer.of(HttpResponseStatus.TEMPORARY_REDIRECT, "this port speaks TLS: use " + where);
+        Answer answer = Answer.of(HttpResponseStatus.TEMPORARY_REDIRECT, "this port requires TLS; use " + where);
         return Optional.of(host.isEmpty() ? answer : answer.with("location", where + query(request)));
     }
 

@@ -1,7 +1,8 @@
 /**
- * The HTTP listener of a node, without what is below {@code /v1}: connections, the pages for Prometheus and probes, and the files of the console.
+ * The HTTP listener of a node: connection handling, the endpoints for Prometheus and probes, and the console's files.
+ * The REST API under {@code /v1} is in the subpackages.
  *
- * <p>{@link io.braid.broker.http.AdminServer} decides who answers a request, and {@link io.braid.broker.http.AdminConnection} sees to the order and the
- * limits of each connection, on its event loop.
+ * <p>{@link io.braid.broker.http.AdminServer} dispatches requests. {@link io.braid.broker.http.AdminConnection}
+ * enforces the request order and the limits of each connection, on its event loop.
  */
 package io.braid.broker.http;

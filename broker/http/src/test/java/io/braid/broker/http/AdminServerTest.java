@@ -63,7 +63,7 @@ class AdminServerTest {
     }
 
     @Test
-    void eachPathAnswers() throws IOException, InterruptedException {
+    void servesEveryPath() throws IOException, InterruptedException {
         AtomicReference<Optional<String>> notReady = new AtomicReference<>(Optional.of("recovering"));
         AtomicReference<Optional<String>> failure = new AtomicReference<>(Optional.empty());
         try (AdminServer server = start(ANY_PORT, w -> w.write("x 1\n"), notReady::get, failure::get)) {
@@ -96,7 +96,7 @@ class AdminServerTest {
     }
 
     @Test
-    void whoDoesNotSpeakHttpIsToldAndKeepsNobodyWaiting() throws IOException, InterruptedException {
+    void otherProtocolsAreRejectedWithoutBlockingHttpClients() throws IOException, InterruptedException {
         try (AdminServer server = start(ANY_PORT, writer -> {}, Optional::empty, Optional::empty)) {
             List<Socket> silent = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
@@ -115,7 +115,7 @@ class AdminServerTest {
     }
 
     @Test
-    void portWithTlsAnswersScrapersWithoutItToo() throws Exception {
+    void tlsPortAlsoServesPlaintextScrapes() throws Exception {
         TestStores stores = new TestStores(directory);
         Identity identity = stores.identity("node");
         SslContext tls = SslContextBuilder.forServer(identity.key(), identity.certificate())
@@ -136,7 +136,7 @@ class AdminServerTest {
     }
 
     @Test
-    void portThatAsksEverybodyForACertificateAnswersNobodyWithoutTls() throws Exception {
+    void portThatRequiresClientCertificatesRejectsPlaintext() throws Exception {
         Identity identity = new TestStores(directory).identity("node");
         SslContext tls = SslContextBuilder.forServer(identity.key(), identity.certificate())
                 .trustManager(identity.certificate())
@@ -144,7 +144,7 @@ class AdminServerTest {
                 .build();
         try (AdminServer server = startWith(tls);
                 Socket client = send(server, "GET /metrics HTTP/1.1\r\n\r\n")) {
-            assertThat(allFrom(client)).startsWith("HTTP/1.1 400 ").contains("asks for a certificate");
+            assertThat(allFrom(client)).startsWith("HTTP/1.1 400 ").contains("requires TLS with a client certificate");
         }
     }
 
@@ -164,7 +164,7 @@ class AdminServerTest {
 
     @ParameterizedTest
     @MethodSource("requestsThatAreRefused")
-    void requestBeyondALimitIsToldWhich(String request, String status, String reason) throws IOException {
+    void oversizedRequestReportsTheExceededLimit(String request, String status, String reason) throws IOException {
         try (AdminServer server = start(ANY_PORT, writer -> {}, Optional::empty, Optional::empty);
                 Socket client = send(server, request)) {
             assertThat(allFrom(client)).startsWith("HTTP/1.1 " + status + " ").contains(reason);
@@ -177,15 +177,15 @@ class AdminServerTest {
         int length = HttpLimits.MAX_IGNORED_BODY_BYTES + 1;
         String longBody = "POST /healthz HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length);
         return Stream.of(
-                Arguments.of(longLine, "414", "request line of more than"),
-                Arguments.of(longHeader, "431", "headers of more than"),
-                Arguments.of(longBody, "413", "body of more than"),
-                Arguments.of("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "505", "another version"),
-                Arguments.of("GET /healthz\r\n\r\n", "400", "no HTTP request"));
+                Arguments.of(longLine, "414", "request line exceeds"),
+                Arguments.of(longHeader, "431", "headers exceed"),
+                Arguments.of(longBody, "413", "body exceeds"),
+                Arguments.of("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "505", "unsupported HTTP version"),
+                Arguments.of("GET /healthz\r\n\r\n", "400", "malformed HTTP request"));
     }
 
     @Test
-    void requestsOfAConnectionAreAnsweredInTheirOrder() throws IOException {
+    void pipelinedRequestsReceiveResponsesInOrder() throws IOException {
         CountDownLatch othersCame = new CountDownLatch(1);
         AdminServer.Scrape slow = writer -> {
             try {
@@ -215,7 +215,7 @@ class AdminServerTest {
     }
 
     @Test
-    void connectionWithoutAWholeRequestEnds() throws IOException {
+    void connectionWithoutACompleteRequestTimesOut() throws IOException {
         Duration patience = Duration.ofSeconds(3);
         try (AdminServer server = AdminServer.start(
                         ANY_PORT, writer -> {}, Optional::empty, Optional::empty, ListenerSecurity.NONE, patience);
@@ -230,7 +230,7 @@ class AdminServerTest {
         }
     }
 
-    /** What comes until the server closes. */
+    /** Reads until the server closes the connection. */
     private static String allFrom(Socket client) throws IOException {
         client.setSoTimeout(60_000);
         return new String(client.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -244,7 +244,7 @@ class AdminServerTest {
     }
 
     @Test
-    void failingScrapeIsAnAnswerToo() throws IOException, InterruptedException {
+    void failedScrapeReturnsAnErrorResponse() throws IOException, InterruptedException {
         AdminServer.Scrape failing = writer -> {
             throw new IllegalStateException("broken gauge");
         };
@@ -255,7 +255,7 @@ class AdminServerTest {
     }
 
     @Test
-    void takenPortIsNamed() throws IOException {
+    void bindFailureNamesTheAddress() throws IOException {
         try (AdminServer server = start(ANY_PORT, writer -> {}, Optional::empty, Optional::empty)) {
             InetSocketAddress taken = server.localAddress();
 

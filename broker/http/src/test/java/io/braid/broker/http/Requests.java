@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
-/** Requests that came from no socket. */
+/** Builds requests without a socket. */
 public final class Requests {
     private Requests() {}
 
@@ -14,7 +14,7 @@ public final class Requests {
         return of(method, target, headers, "127.0.0.1", false);
     }
 
-    /** With whoever sends it at an address. */
+    /** Builds a request from a given client address. */
     public static Request of(
             String method, String target, Map<String, String> headers, String from, boolean encrypted) {
         HttpHeaders given = new DefaultHttpHeaders();

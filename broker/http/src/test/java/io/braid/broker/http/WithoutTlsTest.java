@@ -26,7 +26,7 @@ class WithoutTlsTest {
         "/v1/topics,             a.example:9644,  403, ",
         "/v1,                    ,                403, ",
     })
-    void whatIsNotOpenToAllIsToBeHadOverTls(String target, String host, int status, String location) {
+    void plaintextRequestsForPrivatePathsAreDirectedToTls(String target, String host, int status, String location) {
         assertThat(refusal(target, host, false)).hasValueSatisfying(answer -> {
             assertThat(answer.status().code()).isEqualTo(status);
             assertThat(answer.headers().get("location")).isEqualTo(location);
@@ -35,7 +35,7 @@ class WithoutTlsTest {
     }
 
     @Test
-    void metricsAndHealthAreThereWithoutTls() {
+    void metricsAndHealthAreAvailableInPlaintext() {
         assertThat(refusal("/metrics", "a.example", false)).isEmpty();
         assertThat(refusal("/healthz?verbose", "a.example", false)).isEmpty();
         assertThat(refusal("/readyz", null, false)).isEmpty();

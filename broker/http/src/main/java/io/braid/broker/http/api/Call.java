@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A request whose route is found.
+ * A request that has been matched to a route.
  *
- * @param path the variables of the route's path
- * @param client asks the cluster in the name of whoever sent the request
- * @param memory the request's part of the memory budget; an event stream keeps it until it ends
+ * @param path the values of the route's path variables
+ * @param client sends Kafka requests on behalf of the caller
+ * @param memory the request's share of the memory budget; an event stream keeps it until it ends
  * @param content reads the body from the connection
  */
 public record Call(
@@ -33,11 +33,11 @@ public record Call(
         return path.get(variable);
     }
 
-    /** A whole number in the path, from 0 on. */
+    /** Returns a path variable as a non-negative integer. */
     public long number(String variable) {
         String text = path.get(variable);
         if (!text.matches("[0-9]{1,18}")) {
-            throw Refusal.invalid(variable + " " + text + " is not a whole number");
+            throw Refusal.invalid(variable + " " + text + " is not a non-negative integer");
         }
         return Long.parseLong(text);
     }
@@ -55,13 +55,13 @@ public record Call(
         return content.get().thenApply(JsonInput::tree);
     }
 
-    /** Refuses an object with other members, which would have no effect. */
+    /** Rejects an object with unknown fields, which would otherwise be ignored silently. */
     public static void expect(JsonNode object, String... known) {
         Set<String> names = new TreeSet<>(Set.of(known));
         for (Iterator<String> given = object.fieldNames(); given.hasNext(); ) {
             String name = given.next();
             if (!names.contains(name)) {
-                throw Refusal.invalid("there is no " + name + " here, but " + String.join(", ", names));
+                throw Refusal.invalid("unknown field " + name + "; valid fields: " + String.join(", ", names));
             }
         }
     }

@@ -19,16 +19,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks the cluster what one HTTP request needs. To the handlers it looks like a Kafka client with a connection of its own, on a listener where one node
- * answers for all. Thread-safe.
+ * Sends the Kafka requests that one HTTP request needs. To the request handlers it looks like a Kafka client with a
+ * dedicated connection to a gateway listener. Thread-safe.
  */
 public final class Client implements AutoCloseable {
-    /** What quotas and the audit know these requests by. */
+    /** The client id of these requests in quotas and the audit log. */
     private static final String CLIENT_ID = "http";
 
     private static final String LISTENER = "HTTP";
 
-    /** Those of other connections count from 1. */
+    /** Connection ids. They start high because those of real connections start at 1. */
     private static final AtomicLong IDS = new AtomicLong(1L << 48);
 
     private final Gateway gateway;
@@ -36,7 +36,7 @@ public final class Client implements AutoCloseable {
     private final ConnectionState connection;
     private final AtomicInteger pauseMs = new AtomicInteger();
 
-    /** @param threads on which answers are looked at */
+    /** @param threads the executor that processes responses */
     Client(Gateway gateway, Executor threads, Request.Peer peer, Principal principal) {
         this.gateway = gateway;
         this.threads = threads;
@@ -54,7 +54,7 @@ public final class Client implements AutoCloseable {
                 other.connection.eventLoop());
     }
 
-    /** Another one of the same user, for what goes on when the request is answered. */
+    /** Creates another client for the same user, for work that continues after the HTTP response. */
     public Client again() {
         return new Client(this);
     }
@@ -64,17 +64,18 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Has a request answered by whoever leads or coordinates what it is about. The future completes on one of the threads for this.
+     * Sends a request to the responsible leader or coordinator. The future completes on this client's executor.
      *
-     * @param type of the answer
+     * @param type the class of the response
      */
     public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int version, Class<R> type) {
         return ask(OptionalInt.empty(), request, version, 0, type);
     }
 
     /**
-     * The same for idempotent batches, whose bytes count for quotas. Retries once on NOT_ENOUGH_REPLICAS, because a partition that has expired the
-     * producer's state accepts only the second attempt. The other partitions recognize their batches as duplicates.
+     * Sends idempotent batches, whose bytes count toward quotas. Retries once on NOT_ENOUGH_REPLICAS, because a
+     * partition that has expired the producer's state accepts only the second attempt. The other partitions recognize
+     * their batches as duplicates.
      */
     public <R extends ApiMessage> CompletableFuture<R> send(
             ApiMessage request, int version, int recordBytes, Class<R> type) {
@@ -91,7 +92,7 @@ public final class Client implements AutoCloseable {
                         .anyMatch(partition -> partition.errorCode() == Errors.NOT_ENOUGH_REPLICAS.code());
     }
 
-    /** Has a request answered by one broker. */
+    /** Sends a request to a specific broker. */
     public <R extends ApiMessage> CompletableFuture<R> askBroker(
             int broker, ApiMessage request, int version, Class<R> type) {
         return ask(OptionalInt.of(broker), request, version, 0, type);
@@ -116,12 +117,12 @@ public final class Client implements AutoCloseable {
         return pending.answer.thenApplyAsync(type::cast, threads);
     }
 
-    /** How long the client has to wait by its quotas before it may ask again; told once. */
+    /** Returns and resets the throttle time that quotas have imposed on this client. */
     public int takePauseMs() {
         return pauseMs.getAndSet(0);
     }
 
-    /** Whatever is still asked is of no interest any more. */
+    /** Abandons all requests in flight. */
     @Override
     public void close() {
         connection.eventLoop().execute(connection::markClosed);

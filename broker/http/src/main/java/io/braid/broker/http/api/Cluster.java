@@ -11,9 +11,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The cluster as this broker knows it, for routes that show it. They show a caller nothing that they have not asked the authorizer for.
+ * This broker's view of the cluster, for the routes that expose it. Routes must consult the authorizer before they
+ * expose anything.
  *
- * @param nodeId this broker
+ * @param nodeId the id of this broker
  */
 public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer, SortedTopicNames names) {
 
@@ -21,15 +22,15 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
         return metadata.image();
     }
 
-    /** A topic that the caller may know of; empty when there is none. */
+    /** Returns a topic, or empty if it does not exist. Rejects a caller who may not describe it. */
     public Optional<TopicImage> topic(Call call, String name) {
         if (!authorizer.allowsOnTopic(call.caller(), AclOperation.DESCRIBE, name)) {
-            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no right to see topic " + name);
+            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no DESCRIBE permission on topic " + name);
         }
         return image().topic(name);
     }
 
-    /** The topic that the path names. */
+    /** Returns the topic named in the path. */
     public TopicImage topic(Call call) {
         String name = call.path("topic");
         return topic(call, name).orElseThrow(() -> missing(name));
@@ -37,32 +38,33 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
 
     public static Refusal missing(String topic) {
         return Topic.isValid(topic)
-                ? Refusal.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic " + topic)
+                ? Refusal.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + topic + " does not exist")
                 : Refusal.of(
                         Errors.INVALID_TOPIC_EXCEPTION,
-                        "no topic can be called " + topic + ": names have 1 to 249 letters, digits, dots, - and _");
+                        "invalid topic name " + topic
+                                + "; use 1 to 249 letters, digits, dots, hyphens and underscores");
     }
 
-    /** Refuses who may not see the cluster as a whole. */
+    /** Rejects a caller who may not describe the cluster. */
     public void describe(Call call) {
         if (!authorizer.allowsOnCluster(call.caller(), AclOperation.DESCRIBE)) {
-            throw Refusal.of(Errors.CLUSTER_AUTHORIZATION_FAILED, "no right to see the cluster");
+            throw Refusal.of(Errors.CLUSTER_AUTHORIZATION_FAILED, "no DESCRIBE permission on the cluster");
         }
     }
 
-    /** Rejects a caller who may not do an operation on a topic. */
+    /** Rejects a caller who may not perform an operation on a topic. */
     public void authorize(Call call, AclOperation operation, String topic) {
         if (!authorizer.allowsOnTopic(call.caller(), operation, topic)) {
             throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no " + operation + " permission on topic " + topic);
         }
     }
 
-    /** Refuses a partition that the topic does not have. */
+    /** Rejects a partition that the topic does not have. */
     public static void checkPartition(long partition, TopicImage topic) {
         if (partition < 0 || partition >= topic.partitionCount()) {
             throw Refusal.of(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic " + topic.name() + " has no partition " + partition + ", only 0 to "
+                    "topic " + topic.name() + " has no partition " + partition + "; its partitions are 0 to "
                             + (topic.partitionCount() - 1));
         }
     }

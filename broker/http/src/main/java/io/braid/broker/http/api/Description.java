@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
-/** What all routes take and answer, as OpenAPI has it: a file that a test holds against the routes. Stateless. */
+/** Serves the OpenAPI description of the REST API. A test checks the file against the routes. Stateless. */
 public final class Description {
     private static final String FILE = "/http/openapi.json";
 
@@ -21,7 +21,7 @@ public final class Description {
                         .with("x-content-type-options", "nosniff")));
     }
 
-    /** The file as it is. */
+    /** Returns the contents of the file. */
     public static byte[] read() {
         try (InputStream file = Description.class.getResourceAsStream(FILE)) {
             if (file == null) {

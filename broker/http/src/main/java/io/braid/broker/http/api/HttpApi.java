@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers what is below {@code /v1}. Thread-safe. */
+/** Serves the REST API under {@code /v1}. Thread-safe. */
 public final class HttpApi implements HttpService, AutoCloseable {
     private static final int MAX_SECONDS = 45;
 
@@ -48,11 +48,12 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
     /**
-     * Owns nothing until it is closed.
+     * Creates the service.
      *
-     * @param threads work on requests; bounded by the number of these, and shut down by {@link #close}
-     * @param names hosts under which the node is known
-     * @param memoryBytes for request bodies and unsent responses
+     * @param threads the executor for requests; the limit on requests in flight bounds its queue, and
+     *     {@link #close} shuts it down
+     * @param names the host names of this node
+     * @param memoryBytes the budget for request bodies and unsent responses
      */
     public HttpApi(
             Router router,
@@ -99,7 +100,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
         new Admitted(exchange, identity, slot).start();
     }
 
-    /** A request that holds a slot, until its response is sent or its stream starts. Used by one thread at a time. */
+    /** A request that holds a slot until its response is sent or its stream starts. Used by one thread at a time. */
     private final class Admitted {
         private final Exchange exchange;
         private final Request request;
@@ -134,7 +135,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
                     .handle(new Call(request, match.path(), query, client, bytes, this::readBody));
         }
 
-        /** Authenticates again afterwards, because a client can delay its body. */
+        /** Reads the body and then rechecks the credentials, because a client can delay its body. */
         private CompletableFuture<ByteArrayInputStream> readBody() {
             return exchange.body(bytes::add)
                     .thenApplyAsync(
@@ -150,7 +151,10 @@ public final class HttpApi implements HttpService, AutoCloseable {
                             threads);
         }
 
-        /** Counts a response until it is sent. The response to a change is never rejected, because the change has been made. */
+        /**
+         * Charges a response to the memory budget until it is sent. The response to a write is never rejected, because
+         * the write has already happened.
+         */
         private Answer reserve(Answer built) {
             if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
                 bytes.force(built.bodyBytes());
@@ -176,7 +180,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
             int pauseMs = client.takePauseMs();
             if (pauseMs == 0) {
                 send(answer);
-            } else { // Kafka's clients wait by themselves; others are made to
+            } else { // Kafka clients throttle themselves; HTTP clients are throttled by delaying the response
                 var unused = request.peer().loop().schedule(() -> send(answer), pauseMs, TimeUnit.MILLISECONDS);
             }
         }
@@ -220,11 +224,11 @@ public final class HttpApi implements HttpService, AutoCloseable {
             return refusal.answer();
         }
         if (cause instanceof TimeoutException) {
-            return Refusal.of(Errors.REQUEST_TIMED_OUT, "not done within " + MAX_SECONDS + " s")
+            return Refusal.of(Errors.REQUEST_TIMED_OUT, "the request timed out after " + MAX_SECONDS + " s")
                     .answer();
         }
         if (cause instanceof RejectedExecutionException) {
-            return Refusal.of(Errors.BROKER_NOT_AVAILABLE, "too many requests, or the node stops")
+            return Refusal.of(Errors.BROKER_NOT_AVAILABLE, "the node is overloaded or shutting down")
                     .answer();
         }
         if (cause instanceof ApiException) {
@@ -234,7 +238,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
         return new Refusal(
                         HttpResponseStatus.INTERNAL_SERVER_ERROR,
                         Errors.UNKNOWN_SERVER_ERROR.name(),
-                        "a fault of the broker, which its log describes")
+                        "internal error; see the node's log")
                 .answer();
     }
 

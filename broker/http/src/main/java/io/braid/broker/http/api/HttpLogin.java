@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Finds out who sends a request. Thread-safe. */
+/** Authenticates HTTP requests. Thread-safe. */
 public final class HttpLogin {
     private static final String BASIC = "Basic ";
 
-    /** Checks a password, and takes the longer the more often it was wrong. */
+    /** Verifies passwords, with a delay that grows after repeated failures. */
     @FunctionalInterface
     public interface Passwords {
         /** Returns the user, or empty if the name or password is wrong. Completes on any thread. */
@@ -28,10 +28,11 @@ public final class HttpLogin {
     private final Passwords passwords;
 
     /**
-     * As the node's listeners for Kafka clients are.
+     * Creates an authenticator that mirrors the security of the node's Kafka listeners.
      *
-     * @param secured whether clients have to say who they are
-     * @param openToOthers if not: whether those on other machines reach any of these listeners
+     * @param secured whether clients must authenticate
+     * @param openToOthers whether any of these listeners is reachable from other hosts; applies only if
+     *     {@code secured} is false
      */
     public HttpLogin(boolean secured, boolean openToOthers, Passwords passwords) {
         this.secured = secured;
@@ -44,8 +45,9 @@ public final class HttpLogin {
         if (!secured) {
             return openToOthers || from.isLoopbackAddress()
                     ? CompletableFuture.completedFuture(Identity.permanent(Principal.ANONYMOUS))
-                    : CompletableFuture.failedFuture(forbidden("nothing is secured here, and Kafka clients on other"
-                            + " machines are not let in: nor is HTTP from there"));
+                    : CompletableFuture.failedFuture(forbidden(
+                            "authentication is not configured and the Kafka listeners accept only local clients, so"
+                                    + " remote HTTP clients are rejected too"));
         }
         Optional<String> given = request.header(HttpHeaderNames.AUTHORIZATION);
         if (given.isEmpty() && !request.peer().shown().equals(Principal.ANONYMOUS)) {
@@ -53,22 +55,23 @@ public final class HttpLogin {
                     Identity.permanent(request.peer().shown()));
         }
         if (given.isEmpty()) {
-            return CompletableFuture.failedFuture(unknown("a user and a password are needed"));
+            return CompletableFuture.failedFuture(unknown("authentication required; send a user name and password"));
         }
         if (!request.peer().encrypted() && !from.isLoopbackAddress()) {
             return CompletableFuture.failedFuture(
-                    forbidden("passwords are taken over TLS only: listener.security.protocol.map=ADMIN:SSL"));
+                    forbidden("passwords are accepted only over TLS; set listener.security.protocol.map=ADMIN:SSL"));
         }
         String[] pair = decoded(given.get()).split(":", 2);
         if (pair.length < 2) {
-            return CompletableFuture.failedFuture(unknown("Authorization is not Basic with a user and a password"));
+            return CompletableFuture.failedFuture(
+                    unknown("the Authorization header must use the Basic scheme with a user name and password"));
         }
         return passwords
                 .check(pair[0], pair[1], from)
-                .thenApply(who -> who.orElseThrow(() -> unknown("the user or the password is wrong")));
+                .thenApply(who -> who.orElseThrow(() -> unknown("invalid user name or password")));
     }
 
-    /** Without a colon when it is nothing that was encoded so. */
+    /** Decodes Basic credentials, or returns "" if the header is malformed. */
     private static String decoded(String given) {
         if (!given.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return "";

@@ -18,13 +18,13 @@ import java.nio.charset.StandardCharsets;
 
 /** Parses request bodies with bounded memory: records as a stream of tokens, and all other bodies as small trees. Stateless. */
 public final class JsonInput {
-    /** Nesting of arrays and objects in any body. */
+    /** The limit for nested arrays and objects in any body. */
     public static final int MAX_DEPTH = 1000;
 
-    /** Names, values and brackets of a body that is parsed as a tree. */
+    /** The limit for names, values and brackets in a body that is parsed as a tree. */
     public static final int MAX_TREE_TOKENS = 2000;
 
-    /** The longest string in a tree, which is the longest in Kafka's protocol. */
+    /** The limit for a string in a tree. It equals the limit of the Kafka protocol. */
     public static final int MAX_TREE_STRING_BYTES = Short.MAX_VALUE;
 
     private static final JsonFactory STREAMS = factory(StreamReadConstraints.builder());
@@ -37,7 +37,7 @@ public final class JsonInput {
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
-    /** Reads the object at which the parser stands, up to its closing brace. */
+    /** Reads the object at the parser's current position, up to its closing brace. */
     @FunctionalInterface
     public interface ObjectReader<T> {
         T read(JsonParser parser) throws IOException;
@@ -72,20 +72,20 @@ public final class JsonInput {
             }
             T result = reader.read(parser);
             if (parser.nextToken() != null) {
-                throw Refusal.invalid("the body has more JSON after its object");
+                throw Refusal.invalid("the body has trailing content after the JSON object");
             }
             return result;
         } catch (StreamConstraintsException e) {
             throw Refusal.invalid(
                     "the body exceeds a limit: " + e.getOriginalMessage().replaceAll(", from `[^`]*`", ""));
         } catch (JacksonException e) {
-            throw Refusal.invalid("the body is no JSON: " + e.getOriginalMessage()
+            throw Refusal.invalid("the body is not valid JSON: " + e.getOriginalMessage()
                     + (e.getLocation() == null
                             ? ""
                             : " (line " + e.getLocation().getLineNr() + ", column "
                                     + e.getLocation().getColumnNr() + ")"));
         } catch (IOException | NumberFormatException e) {
-            throw Refusal.invalid("the body cannot be read: " + e.getMessage());
+            throw Refusal.invalid("cannot read the body: " + e.getMessage());
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The parameters behind a URL's question mark. Immutable. */
+/** The query parameters of a URL. Immutable. */
 public final class Query {
     private final Map<String, String> values;
 
@@ -17,23 +17,19 @@ public final class Query {
         this.values = values;
     }
 
-    /** @param known names; any other is refused, since it would have no effect */
+    /** @param known the valid parameter names; any other is rejected, because it would be ignored silently */
     static Query parse(String text, Set<String> known) {
         Map<String, String> values = new LinkedHashMap<>();
-        for (String pair : text.split("&", -1)) {
-            if (pair.isEmpty()) {
-                continue;
-            }
-            int equals = pair.indexOf('=');
-            String name = Escapes.undo(equals < 0 ? pair : pair.substring(0, equals), true);
+        UrlDecoding.query(text).forEach((name, given) -> {
             if (!known.contains(name)) {
-                throw Refusal.invalid("there is no parameter " + name + " here"
-                        + (known.isEmpty() ? "" : ", but " + String.join(", ", new TreeSet<>(known))));
+                throw Refusal.invalid("unknown parameter " + name
+                        + (known.isEmpty() ? "" : "; valid parameters: " + String.join(", ", new TreeSet<>(known))));
             }
-            if (values.put(name, equals < 0 ? "" : Escapes.undo(pair.substring(equals + 1), true)) != null) {
-                throw Refusal.invalid(name + " is given twice");
+            if (given.size() > 1) {
+                throw Refusal.invalid("parameter " + name + " is specified more than once");
             }
-        }
+            values.put(name, given.get(0));
+        });
         return new Query(values);
     }
 
@@ -41,15 +37,15 @@ public final class Query {
         return Optional.ofNullable(values.get(name));
     }
 
-    public String text(String name, String otherwise) {
-        return values.getOrDefault(name, otherwise);
+    public String text(String name, String defaultValue) {
+        return values.getOrDefault(name, defaultValue);
     }
 
-    /** A whole number within limits, which are included. */
-    public int number(String name, int otherwise, int min, int max) {
+    /** Returns an integer parameter between inclusive bounds. */
+    public int number(String name, int defaultValue, int min, int max) {
         String text = values.get(name);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         try {
             int value = Integer.parseInt(text);
@@ -57,12 +53,12 @@ public final class Query {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // reported below
         }
-        throw Refusal.invalid(name + "=" + text + " is not a whole number from " + min + " to " + max);
+        throw Refusal.invalid(name + "=" + text + " is not an integer from " + min + " to " + max);
     }
 
-    /** Given without a value it is true. */
+    /** Returns a boolean parameter. A parameter without a value is true. */
     public boolean flag(String name) {
         String text = values.getOrDefault(name, "false");
         return switch (text) {
@@ -72,21 +68,21 @@ public final class Query {
         };
     }
 
-    /** One of some words, which are the names of an enum's values in lower case. */
-    public <E extends Enum<E>> E word(String name, E otherwise) {
+    /** Returns an enum parameter, whose value is the name of a constant in lower case. */
+    public <E extends Enum<E>> E word(String name, E defaultValue) {
         String text = values.get(name);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         Set<String> words = new TreeSet<>();
-        for (E value : otherwise.getDeclaringClass().getEnumConstants()) {
+        for (E value : defaultValue.getDeclaringClass().getEnumConstants()) {
             String word = value.name().toLowerCase(Locale.ROOT);
             if (word.equals(text)) {
                 return value;
             }
             words.add(word);
         }
-        throw Refusal.invalid(name + "=" + text + " is none of " + String.join(", ", words));
+        throw Refusal.invalid(name + "=" + text + " is not one of " + String.join(", ", words));
     }
 
     /** Parses a time to search for. A time before 1970 becomes 0, because ListOffsets gives negative timestamps other meanings. */
@@ -94,16 +90,18 @@ public final class Query {
         return Math.max(0, time(text));
     }
 
-    /** Milliseconds since 1970 of a number, or of a time as ISO 8601 has it. */
+    /** Parses epoch milliseconds or an ISO 8601 timestamp, and returns epoch milliseconds. */
     public static long time(String text) {
         if (text.matches("[0-9]{1,18}")) {
             return Long.parseLong(text);
         }
         try {
-            return OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli(); // a + that was not escaped
+            return OffsetDateTime.parse(text.replace(' ', '+'))
+                    .toInstant()
+                    .toEpochMilli(); // an unescaped + was decoded as a space
         } catch (DateTimeException | ArithmeticException e) {
             throw Refusal.invalid(
-                    "\"" + text + "\" is neither milliseconds since 1970 nor a time such as 2026-12-31T23:59:59Z");
+                    "\"" + text + "\" is neither epoch milliseconds nor a timestamp such as 2026-12-31T23:59:59Z");
         }
     }
 }

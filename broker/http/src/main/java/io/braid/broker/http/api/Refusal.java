@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Why a request is not done, as its client hears it. */
+/** An error that is returned to the client as a JSON response. */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -42,14 +42,18 @@ public final class Refusal extends RuntimeException {
     private final transient Map<String, Long> numbers = new LinkedHashMap<>();
     private final transient Map<String, String> headers = new LinkedHashMap<>();
 
-    /** @param code a word for programs */
+    /**
+     * Creates an error.
+     *
+     * @param code the machine-readable error code
+     */
     public Refusal(HttpResponseStatus status, String code, String message) {
         super(message, null, false, false);
         this.status = status;
         this.code = code;
     }
 
-    /** An error of Kafka's protocol, with its own words where there are no better ones. */
+    /** Creates an error from a Kafka error code. Uses Kafka's default message if {@code message} is null or empty. */
     public static Refusal of(Errors error, String message) {
         HttpResponseStatus otherwise = error.exception() instanceof RetriableException
                 ? HttpResponseStatus.SERVICE_UNAVAILABLE
@@ -64,7 +68,7 @@ public final class Refusal extends RuntimeException {
         return of(error, "");
     }
 
-    /** What the client sent makes no sense. */
+    /** Creates an error for a malformed request. */
     public static Refusal invalid(String message) {
         return of(Errors.INVALID_REQUEST, message);
     }
@@ -74,7 +78,7 @@ public final class Refusal extends RuntimeException {
         return new Refusal(HttpResponseStatus.PRECONDITION_FAILED, "PRECONDITION_FAILED", message);
     }
 
-    /** Throws what the code of an answer says, if it is an error. */
+    /** Throws if the error code of a Kafka response is not NONE. */
     public static void check(short code, String message) {
         Errors error = Errors.forCode(code);
         if (error != Errors.NONE) {
@@ -82,7 +86,7 @@ public final class Refusal extends RuntimeException {
         }
     }
 
-    /** Adds a number that programs want to know. */
+    /** Adds a numeric field to the error body. */
     public Refusal and(String name, long value) {
         numbers.put(name, value);
         return this;
@@ -93,13 +97,13 @@ public final class Refusal extends RuntimeException {
         return numbers.containsKey(name) ? OptionalLong.of(numbers.get(name)) : OptionalLong.empty();
     }
 
-    /** Adds a header. */
+    /** Adds a response header. */
     public Refusal with(String header, String value) {
         headers.put(header, value);
         return this;
     }
 
-    /** Whether the same request may succeed a moment later. */
+    /** Returns whether the same request may succeed when retried. */
     public boolean mayPass() {
         return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
                 || status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)

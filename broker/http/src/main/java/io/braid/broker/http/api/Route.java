@@ -6,18 +6,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One kind of request. Immutable.
+ * An endpoint of the REST API. Immutable.
  *
- * @param template a path in which {@code {name}} stands for any text without a slash
- * @param parameters that it may have in its query
+ * @param template a path in which {@code {name}} matches any single segment
+ * @param parameters the valid query parameters
  */
 public record Route(String method, String template, Set<String> parameters, Handler handler) {
 
-    /** Does what a request asks for. */
+    /** Handles the requests of a route. */
     @FunctionalInterface
     public interface Handler {
         /**
-         * The answer, or a {@link Refusal} in its place, thrown here or by the future. On a thread for such requests: may compute, and must not wait.
+         * Returns the response, or throws or fails with a {@link Refusal}. Runs on an HTTP worker thread, so it may
+         * compute but must not block.
          */
         CompletableFuture<Answer> handle(Call call);
     }

@@ -15,9 +15,9 @@ public final class Router {
     }
 
     /**
-     * A route, and what stands in the path for its variables.
+     * A matched route.
      *
-     * @param path without escapes
+     * @param path the decoded values of the route's path variables
      */
     record Match(Route route, Map<String, String> path) {}
 
@@ -25,7 +25,7 @@ public final class Router {
         return routes;
     }
 
-    /** Throws what the client is to hear when there is no such route. */
+    /** Returns the matching route, or throws a 404 or 405 error. */
     Match find(String method, String path) {
         List<String> segments = List.of(path.split("/", -1));
         TreeSet<String> methods = new TreeSet<>();
@@ -40,12 +40,14 @@ public final class Router {
         }
         if (methods.isEmpty()) {
             throw new Refusal(
-                    HttpResponseStatus.NOT_FOUND, "NOT_FOUND", "there is no " + path + "; /v1/openapi.json lists all");
+                    HttpResponseStatus.NOT_FOUND,
+                    "NOT_FOUND",
+                    "unknown path " + path + "; see /v1/openapi.json for all paths");
         }
         throw new Refusal(
                         HttpResponseStatus.METHOD_NOT_ALLOWED,
                         "METHOD_NOT_ALLOWED",
-                        path + " takes " + String.join(", ", methods) + ", not " + method)
+                        path + " supports " + String.join(", ", methods) + ", not " + method)
                 .with("allow", String.join(", ", methods));
     }
 
@@ -71,7 +73,7 @@ public final class Router {
         for (int i = 0; i < template.size(); i++) {
             if (isVariable(template.get(i))) {
                 String name = template.get(i).substring(1, template.get(i).length() - 1);
-                variables.put(name, Escapes.undo(segments.get(i), false));
+                variables.put(name, UrlDecoding.pathSegment(segments.get(i)));
             }
         }
         return variables;

@@ -9,9 +9,10 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A capacity that users share: request slots, streams or memory. One user may hold {@link HttpLimits#USER_PERCENT} of it, or more for a single request. The
- * last quarter is reserved for users who hold little, so that several busy users cannot lock out another. ANONYMOUS stands for all clients of a node without
- * authentication, and may hold everything. Thread-safe.
+ * A capacity that users share: request slots, streams or memory. One user may hold {@link HttpLimits#USER_PERCENT} of
+ * it, or more for a single request. The last quarter is reserved for users who hold little, so that several busy users
+ * cannot lock out another. ANONYMOUS represents all clients of a node without authentication and may hold everything.
+ * Thread-safe.
  */
 public final class SharedCapacity {
     private final String unit;
@@ -23,8 +24,8 @@ public final class SharedCapacity {
     /**
      * Creates an unused capacity.
      *
-     * @param unit follows numbers in error messages
-     * @param exempt a lease up to this size is not counted, and is never rejected
+     * @param unit the name of the resource in error messages
+     * @param exempt a lease up to this size is not counted and is never rejected
      */
     SharedCapacity(String unit, long total, long exempt) {
         this.unit = unit;

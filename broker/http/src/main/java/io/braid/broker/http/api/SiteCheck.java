@@ -11,10 +11,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Keeps other web sites from acting here through the browser of somebody who reaches this node.
+ * Protects against cross-site requests from the browser of a user who can reach this node.
  *
- * <p>A site can have a browser send requests here, but not with the media type of JSON, and it is named in {@code Origin}. If it has its own name point to
- * this node (DNS rebinding), {@code Host} has that name. Immutable.
+ * <p>Another site can make a browser send requests here, but not with the JSON media type, and the browser names that
+ * site in {@code Origin}. If the site points its own name at this node (DNS rebinding), that name appears in
+ * {@code Host}. Immutable.
  */
 final class SiteCheck {
     private static final String JSON = "application/json";
@@ -22,23 +23,23 @@ final class SiteCheck {
 
     private final Set<String> names;
 
-    /** @param names hosts under which the node is known, besides its addresses and localhost */
+    /** @param names the host names of this node, in addition to its IP addresses and localhost */
     SiteCheck(Collection<String> names) {
         this.names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
     }
 
-    /** Throws what is wrong with a request. */
+    /** Rejects a request with an unknown host, a foreign origin or a body that is not JSON. */
     void check(Request request) {
         String host = request.header(HttpHeaderNames.HOST).orElse("");
         if (!host.isEmpty() && !isOurs(nameOf(host))) {
-            throw refusal("Host is " + host + ", and this node is known as " + String.join(", ", known())
-                    + " and by its addresses; add the name to http.host.names if it is one of its own");
+            throw refusal("unknown Host " + host + ": this node accepts " + String.join(", ", known())
+                    + " and IP addresses; if the name belongs to this node, add it to http.host.names");
         }
         String origin = request.header(HttpHeaderNames.ORIGIN).orElse("");
         if (!origin.isEmpty() && !isOriginOf(origin, host) && !isProxy(origin, request)) {
-            throw refusal(
-                    "the page at " + origin + " may not use " + host + "; if that is a reverse proxy, add its name"
-                            + " to http.host.names and have it send Host or X-Forwarded-Host with the port");
+            throw refusal("cross-origin request from " + origin + " to " + host
+                    + " is not allowed; if the origin is a reverse proxy, add its name to http.host.names and"
+                    + " configure it to send Host or X-Forwarded-Host with the port");
         }
         if (WITH_BODY.contains(request.method())) {
             String type = request.header(HttpHeaderNames.CONTENT_TYPE).orElse("");
@@ -57,8 +58,9 @@ final class SiteCheck {
     }
 
     /**
-     * Whether the origin is a reverse proxy that replaced {@code Host}. A page cannot set {@code Sec-Fetch-Site}, and it can send {@code X-Forwarded-Host}
-     * to another origin only after a CORS preflight, which the node never approves. The name of the origin must be known, against DNS rebinding.
+     * Returns whether the origin is a reverse proxy that replaced {@code Host}. A page cannot set
+     * {@code Sec-Fetch-Site}, and it can send {@code X-Forwarded-Host} to another origin only after a CORS preflight,
+     * which the node never approves. The origin's host name must be known, to prevent DNS rebinding.
      */
     private boolean isProxy(String origin, Request request) {
         boolean sameOrigin = request.header("sec-fetch-site").orElse("").equals("same-origin")
@@ -78,13 +80,15 @@ final class SiteCheck {
         return known;
     }
 
-    /** Without the port. */
+    /** Strips the port from a host. */
     private static String nameOf(String host) {
         int end = host.startsWith("[") ? host.indexOf(']') + 1 : host.indexOf(':');
         return end <= 0 ? host : host.substring(0, end);
     }
 
-    /** No other site can be at an address of this node. */
+    /**
+     * Returns whether a host belongs to this node. Any IP address is accepted, because DNS rebinding requires a name.
+     */
     private boolean isOurs(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return lower.equals("localhost")

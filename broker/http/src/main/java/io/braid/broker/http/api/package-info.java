@@ -1,8 +1,10 @@
 /**
- * What all requests below {@code /v1} have in common: {@link io.braid.broker.http.api.HttpApi} checks who asks, finds the route, and answers; {@link
- * io.braid.broker.http.api.Refusal} is the one form of errors.
+ * The infrastructure of the REST API under {@code /v1}. {@link io.braid.broker.http.api.HttpApi} authenticates a
+ * request, finds its route and sends the response. All errors are reported as a
+ * {@link io.braid.broker.http.api.Refusal}.
  *
- * <p>A route turns its request into those of Kafka's protocol and of Braid's own, which {@link io.braid.broker.http.api.Client} hands to the same
- * handlers that serve Kafka clients, on whichever broker. So rights, quotas, audit and checks are the same. Routes run on threads of their own.
+ * <p>A route translates its request into Kafka and Braid protocol requests, which
+ * {@link io.braid.broker.http.api.Client} passes to the handlers that serve Kafka clients, on any broker. Permissions,
+ * quotas, auditing and validation are therefore identical. Routes run on dedicated threads.
  */
 package io.braid.broker.http.api;

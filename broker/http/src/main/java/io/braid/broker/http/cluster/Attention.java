@@ -11,29 +11,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What somebody should look at, with what to do about it. Pure. */
+/** Finds the problems in a cluster that need an operator's attention, each with a suggested action. Pure. */
 final class Attention {
-    /** Shards or brokers that are named in a line. */
+    /** The maximum number of ids listed in one subject. */
     private static final int NAMED = 5;
 
     private static final double LITTLE_SPACE = 0.1;
 
     /**
-     * One thing.
+     * One problem.
      *
-     * @param subject what it is about
-     * @param action what to do
+     * @param subject the affected component
+     * @param action the suggested fix
      */
     record Item(boolean error, String subject, String message, String action) {}
 
     private Attention() {}
 
     /**
-     * The errors first.
+     * Returns the problems, errors before warnings.
      *
-     * @param disks of brokers that tell
-     * @param leader the leading controller, -1 when there is none
-     * @param memory of the coordinators of broker {@code nodeId}, which serves the request
+     * @param disks the disk usage of the brokers that responded
+     * @param leader the active controller, or -1 if there is none
+     * @param memory the coordinator memory of broker {@code nodeId}, which serves the request
      */
     static List<Item> of(
             ClusterImage image, Map<Integer, Disk> disks, int leader, int nodeId, CoordinatorMemory memory) {
@@ -43,22 +43,22 @@ final class Attention {
             errors.add(new Item(
                     true,
                     "quorum",
-                    "no controller leads: topics, rights and leaders cannot change",
-                    "start the controllers that are down; braid quorum status shows them"));
+                    "there is no active controller, so topics, ACLs and leaders cannot change",
+                    "start the controllers that are down; run braid quorum status to list them"));
         }
         for (BrokerImage broker : image.brokers()) {
             if (broker.fenced()) {
                 errors.add(new Item(
                         true,
                         "broker " + broker.id(),
-                        "it is down, or not ready yet",
-                        "start it, and look into its log if it does not come back"));
+                        "the broker is down or not ready yet",
+                        "start the broker, and check its log if it does not recover"));
             } else if (broker.cordoned()) {
                 warnings.add(new Item(
                         false,
                         "broker " + broker.id(),
-                        "it is cordoned: it gets no new replicas",
-                        "braid brokers uncordon " + broker.id() + " when its work is done"));
+                        "the broker is cordoned and receives no new replicas",
+                        "run braid brokers uncordon " + broker.id() + " when maintenance is complete"));
             }
         }
         shards(image, errors, warnings);
@@ -68,22 +68,24 @@ final class Attention {
                 errors.add(new Item(
                         true,
                         "broker " + broker,
-                        disk.failed() + " of its log directories have failed",
-                        "replace the disk and start the broker again"));
+                        "offline log directories: " + disk.failed(),
+                        "replace the disk and restart the broker"));
             } else if (disk.totalBytes() > 0 && disk.usableBytes() < disk.totalBytes() * LITTLE_SPACE) {
-                warnings.add(new Item(
-                        false,
-                        "broker " + broker,
-                        "less than a tenth of its disk is free",
-                        "shorten retention.ms of large topics, or move shards away: braid shards drain"));
+                warnings.add(
+                        new Item(
+                                false,
+                                "broker " + broker,
+                                "less than 10% of the disk is free",
+                                "reduce retention.ms of large topics, or move shards to other brokers with braid shards drain"));
             }
         });
         if (image.metadataVersion() < MetadataVersion.LATEST) {
             warnings.add(new Item(
                     false,
                     MetadataVersion.FEATURE,
-                    "it is " + image.metadataVersion() + ", and this release offers " + MetadataVersion.LATEST,
-                    "braid features upgrade, once all nodes run this release"));
+                    "the cluster uses version " + image.metadataVersion() + ", and this release supports version "
+                            + MetadataVersion.LATEST,
+                    "run braid features upgrade once all nodes run this release"));
         }
         errors.addAll(warnings);
         return errors;
@@ -103,15 +105,16 @@ final class Attention {
             errors.add(new Item(
                     true,
                     "shards " + names(offline),
-                    offline.size() + " shards have no leader: their partitions can be neither written nor read",
-                    "start the brokers that hold them; braid shards describe names them"));
+                    "offline shards: " + offline.size()
+                            + "; they have no leader, so their partitions cannot be read or written",
+                    "start the brokers that host them; run braid shards describe to list the replicas"));
         }
         if (!behind.isEmpty()) {
             warnings.add(new Item(
                     false,
                     "shards " + names(behind),
-                    behind.size() + " shards have replicas that are not in sync",
-                    "it passes when the brokers that were away have caught up"));
+                    "under-replicated shards: " + behind.size(),
+                    "no action is needed once the lagging brokers have caught up"));
         }
     }
 
@@ -130,7 +133,8 @@ final class Attention {
             warnings.add(new Item(
                     false,
                     broker,
-                    "its coordinators are running out of memory and may reject new groups, offsets and transactional ids",
+                    "the broker's coordinators are running out of memory and may reject new groups, offsets and"
+                            + " transactional ids",
                     "delete unused groups, or raise the heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name()));
         }
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The cluster as a whole. Thread-safe. */
+/** The routes for cluster-wide information. Thread-safe. */
 public final class ClusterRoutes {
     private static final int MINUTES = 60;
 
@@ -27,7 +27,11 @@ public final class ClusterRoutes {
     private final CoordinatorMemory coordinators;
     private final String version;
 
-    /** @param version of this release, "" when it is not known */
+    /**
+     * Creates the routes.
+     *
+     * @param version the version of this release, or "" if it is unknown
+     */
     public ClusterRoutes(Cluster cluster, RecentTraffic history, CoordinatorMemory coordinators, String version) {
         this.coordinators = coordinators;
         this.cluster = cluster;
@@ -137,7 +141,7 @@ public final class ClusterRoutes {
     private CompletableFuture<Answer> configuration(Call call) {
         int broker = call.query().number("broker", cluster.nodeId(), 0, Integer.MAX_VALUE);
         if (cluster.image().broker(broker).filter(one -> !one.fenced()).isEmpty()) {
-            throw Refusal.of(Errors.RESOURCE_NOT_FOUND, "broker " + broker + " does not run");
+            throw Refusal.of(Errors.RESOURCE_NOT_FOUND, "broker " + broker + " is not running");
         }
         return Settings.of(call.client(), ConfigResource.Type.BROKER, Integer.toString(broker))
                 .thenApply(settings -> Answer.json(out -> {

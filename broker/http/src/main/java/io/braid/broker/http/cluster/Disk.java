@@ -15,14 +15,14 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The volumes of a broker's log directories together.
+ * The combined disk usage of a broker's log directories.
  *
- * @param failed directories that cannot be used
+ * @param failed the number of offline log directories
  */
 record Disk(long totalBytes, long usableBytes, int failed) {
     private static final int VERSION = 4;
 
-    /** Asks all brokers; those that do not tell are left out. */
+    /** Queries all brokers. Brokers that do not respond are omitted. */
     static CompletableFuture<Map<Integer, Disk>> all(Client client, ClusterImage image) {
         Map<Integer, Disk> disks = new TreeMap<>();
         List<CompletableFuture<Void>> answers = new ArrayList<>();

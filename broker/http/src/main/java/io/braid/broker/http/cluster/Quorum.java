@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 
-/** What the leading controller knows of the quorum. Stateless. */
+/** Describes the controller quorum as the active controller sees it. Stateless. */
 final class Quorum {
     private static final int VERSION = 2;
 

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Shards in the order of their ids, with how far a move is. Stateless. */
+/** Lists shards in id order, with the progress of reassignments. Stateless. */
 final class ShardList {
     private record Place(int broker, int shard) {}
 
@@ -33,7 +33,7 @@ final class ShardList {
         ClusterImage image = cluster.image();
         List<ShardImage> shards = new ArrayList<>();
         boolean more = false;
-        for (ShardImage shard : image.shards()) { // by pool, and so by id
+        for (ShardImage shard : image.shards()) { // ordered by pool, and therefore by id
             if (shard.id() >= first) {
                 if (shards.size() == paging.limit()) {
                     more = true;
@@ -58,7 +58,7 @@ final class ShardList {
                 }));
     }
 
-    /** What the brokers hold; those that do not tell are left out. */
+    /** Queries the status of the replicas on all brokers. Brokers that do not respond are omitted. */
     private static CompletableFuture<Map<Place, ShardStatus>> statuses(Client client, ClusterImage image) {
         Map<Place, ShardStatus> found = new HashMap<>();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
@@ -104,7 +104,7 @@ final class ShardList {
         out.writeEndObject();
     }
 
-    /** From 0 to 1, by the entries that the last of the new replicas has. */
+    /** Returns the fraction of the leader's entries that the slowest new replica has, from 0 to 1. */
     private static double progress(ShardImage shard, ShardStatus leader, Map<Place, ShardStatus> statuses) {
         double least = 1;
         for (int broker : shard.adding()) {

@@ -1,2 +1,4 @@
-/** The cluster over HTTP: an overview with what needs attention, brokers, shards, the quorum and the configuration. */
+/**
+ * The REST routes for the cluster: an overview with health issues, brokers, shards, the quorum and the configuration.
+ */
 package io.braid.broker.http.cluster;

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Groups in the order of their ids. Stateless. */
+/** Lists groups in id order. Stateless. */
 final class GroupList {
     private GroupList() {}
 
@@ -59,7 +59,7 @@ final class GroupList {
                 }));
     }
 
-    /** How many members the groups have; those that are gone by now are left out. */
+    /** Queries the member count of each group. Groups that have been deleted in the meantime are omitted. */
     private static CompletableFuture<Map<String, Integer>> members(Client client, List<Group> groups) {
         Map<String, Integer> members = new TreeMap<>();
         List<CompletableFuture<Void>> answers = new ArrayList<>();

@@ -34,12 +34,12 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Groups: to find and see them, to set where they go on, and to delete them. Thread-safe. */
+/** The routes that list, describe and delete groups and reset their offsets. Thread-safe. */
 public final class GroupRoutes {
     private static final int COMMIT_VERSION = 8;
     private static final int FIND_VERSION = 4;
     private static final int DELETE_VERSION = 2;
-    /** Partitions whose offsets are set at once. */
+    /** The limit for partitions in one offset reset. */
     private static final int MAX_PARTITIONS = HttpLimits.MAX_RESET_PARTITIONS;
 
     private final Cluster cluster;
@@ -61,7 +61,10 @@ public final class GroupRoutes {
         return GroupView.of(cluster, call);
     }
 
-    /** Before the first group no broker is the coordinator of any, and all would be asked in vain until time is up. */
+    /**
+     * Fails fast if the offsets topic does not exist yet. No broker is a coordinator then, so the request would retry
+     * until it timed out.
+     */
     private void checkThereAreGroups(Call call) {
         if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
             throw Refusal.of(
@@ -115,12 +118,12 @@ public final class GroupRoutes {
     private static void checkPreconditions(Call call, boolean exists) {
         Preconditions conditions = call.preconditions();
         if (exists ? !conditions.holdFor(List.of()) : conditions.hasIfMatch()) {
-            throw Refusal.preconditionFailed("the precondition is false: group " + call.path("group")
-                    + (exists ? " exists, and has no ETag" : " does not exist"));
+            throw Refusal.preconditionFailed("precondition failed: group " + call.path("group")
+                    + (exists ? " exists and has no ETag" : " does not exist"));
         }
     }
 
-    // ---- where a group goes on
+    // ---- resetting offsets
 
     private CompletableFuture<Answer> reset(Call call) {
         authorize(call, AclOperation.READ);
@@ -136,7 +139,8 @@ public final class GroupRoutes {
     private CompletableFuture<Answer> reset(Call call, ObjectNode body) {
         Call.expect(body, "to", "topic", "partition");
         if (!body.path("topic").isTextual() || !body.path("to").isValueNode()) {
-            throw Refusal.invalid("topic and to must be given: to is earliest, latest, time:..., or an offset");
+            throw Refusal.invalid(
+                    "the fields topic and to are required; to must be earliest, latest, time:... or an offset");
         }
         String name = body.get("topic").textValue();
         TopicImage topic = cluster.topic(call, name).orElseThrow(() -> Cluster.missing(name));
@@ -161,19 +165,19 @@ public final class GroupRoutes {
     private static List<Integer> partitions(JsonNode given, TopicImage topic) {
         if (given != null && !given.isNull()) {
             if (!given.isIntegralNumber() || !given.canConvertToInt()) {
-                throw Refusal.invalid("partition must be a whole number, not " + given);
+                throw Refusal.invalid("partition must be an integer, not " + given);
             }
             Cluster.checkPartition(given.intValue(), topic);
             return List.of(given.intValue());
         }
         if (topic.partitionCount() > MAX_PARTITIONS) {
             throw Refusal.invalid("topic " + topic.name() + " has more than " + MAX_PARTITIONS
-                    + " partitions: set them one by one, or by braid groups reset");
+                    + " partitions; reset them one at a time, or use braid groups reset");
         }
         return IntStream.range(0, topic.partitionCount()).boxed().toList();
     }
 
-    /** What {@code to} stands for in each partition, within what there is. */
+    /** Resolves {@code to} to an offset in each partition, clamped to the available range. */
     private static CompletableFuture<Map<Integer, Long>> offsets(
             RecordSource source, List<Integer> partitions, String to) {
         if (to.equals("earliest")) {
@@ -196,7 +200,7 @@ public final class GroupRoutes {
                         });
             }
             if (!to.matches("[0-9]{1,18}")) {
-                throw Refusal.invalid("to=" + to + " is none of earliest, latest, time:..., and an offset");
+                throw Refusal.invalid("invalid to=" + to + "; use earliest, latest, time:... or an offset");
             }
             return source.offsets(partitions, RecordSource.EARLIEST).thenApply(starts -> {
                 Map<Integer, Long> offsets = new TreeMap<>();
@@ -207,7 +211,7 @@ public final class GroupRoutes {
         });
     }
 
-    /** As a consumer does that is no member; the coordinator refuses that while there are some. */
+    /** Commits as a standalone consumer. The coordinator rejects such a commit while the group has members. */
     private static CompletableFuture<Void> commit(Call call, TopicImage topic, Map<Integer, Long> offsets) {
         String group = call.path("group");
         OffsetCommitRequestTopic committed = new OffsetCommitRequestTopic().setName(topic.name());
@@ -221,7 +225,7 @@ public final class GroupRoutes {
                 .setGroupId(group)
                 .setGenerationIdOrMemberEpoch(-1)
                 .setTopics(List.of(committed));
-        // The first one who asks for a coordinator has the topic of groups made.
+        // The first FindCoordinator request creates the offsets topic.
         FindCoordinatorRequestData coordinator = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group));
         return call.client()
                 .ask(coordinator, FIND_VERSION, FindCoordinatorResponseData.class)
@@ -234,7 +238,8 @@ public final class GroupRoutes {
         if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION) {
             throw Refusal.of(
                     Errors.NON_EMPTY_GROUP,
-                    "group " + group + " has members, which would go on where they are: stop them first");
+                    "group " + group
+                            + " has active members, which would keep their current positions; stop them first");
         }
         Refusal.check(error.code(), "");
     }

@@ -31,12 +31,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/** One group: its members, and how far it is behind, in records and in time. Used by one thread at a time. */
+/** Describes one group: its members, and its lag in records and in time. Used by one thread at a time. */
 final class GroupView {
-    /** Stretches of partitions whose lag is summed up, of 50,000 each. */
+    /** The maximum number of pages, of 50,000 partitions each, that contribute to the total lag. */
     private static final int MAX_SUMS = 2;
 
-    /** For the timestamps of waiting records, over all topics of a page, which are fetched concurrently. */
+    /**
+     * The fetch budget for the timestamps of unconsumed records. All topics of a page share it, because they are
+     * fetched concurrently.
+     */
     private static final int MAX_FETCH_BYTES = 2 << 20;
 
     private final Cluster cluster;
@@ -45,7 +48,7 @@ final class GroupView {
     private final Paging paging;
     private final TopicPlace from;
 
-    /** A partition in the answer. */
+    /** One partition in the response. */
     private record Row(String topic, Partition partition, Optional<GroupMember> member) {}
 
     private record Lag(long records, boolean whole) {}
@@ -71,14 +74,14 @@ final class GroupView {
                 });
     }
 
-    /** Pages end at partitions, as {@code topic:partition}. */
+    /** Parses a page cursor of the form {@code topic:partition}. */
     private static TopicPlace place(String after) {
         if (after.isEmpty()) {
             return TopicPlace.START;
         }
         int colon = after.lastIndexOf(':');
         if (colon < 1 || !after.substring(colon + 1).matches("[0-9]{1,9}")) {
-            throw Refusal.invalid("after=" + after + " is not the next of a page before");
+            throw Refusal.invalid("invalid after=" + after + "; use the next value of the previous page");
         }
         return new TopicPlace(after.substring(0, colon), Integer.parseInt(after.substring(colon + 1)) + 1);
     }
@@ -104,9 +107,12 @@ final class GroupView {
         });
     }
 
-    // ---- how long records have waited
+    // ---- time lag
 
-    /** The times of the next records that the group has not read, as far as the client may read them and they are found at once. */
+    /**
+     * Returns the timestamp of the first unconsumed record of each partition. A partition is omitted if the client may
+     * not read it or a single fetch does not return the record.
+     */
     private CompletableFuture<Map<TopicPartition, Long>> waitingSince(List<Row> rows) {
         Map<String, Map<Integer, Long>> lagging = new TreeMap<>();
         for (Row row : rows) {
@@ -138,7 +144,7 @@ final class GroupView {
                 .thenApply(done -> since);
     }
 
-    // ---- answering
+    // ---- response
 
     private CompletableFuture<Answer> answer(GroupMembersResponse members, GroupPartitionsResponse page, Lag lag) {
         List<Row> rows = new ArrayList<>();
@@ -220,7 +226,7 @@ final class GroupView {
         });
     }
 
-    /** The broker that keeps the group; -1 while none does. */
+    /** Returns the id of the group's coordinator, or -1 if it has none. */
     private int coordinator() {
         ClusterImage image = cluster.image();
         return image.topic(org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME)
@@ -229,7 +235,7 @@ final class GroupView {
                 .orElse(-1);
     }
 
-    /** The lag over time; null where it is not known. */
+    /** Writes the lag history, with null for unknown samples. */
     private static void write(JsonGenerator out, LagSeries lags) throws IOException {
         out.writeObjectFieldStart("history");
         out.writeNumberField("from", lags.fromMs());

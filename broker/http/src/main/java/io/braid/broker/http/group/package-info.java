@@ -1,2 +1,2 @@
-/** Consumer groups over HTTP. {@link io.braid.broker.http.group.GroupRoutes} first. */
+/** The REST routes for consumer groups. Start with {@link io.braid.broker.http.group.GroupRoutes}. */
 package io.braid.broker.http.group;

@@ -22,14 +22,17 @@ final class ConditionalWrite {
     private final TopicTag tag;
     private final Function<OptionalLong, RecordWriting> writing;
 
-    /** @param writing prepares a write at a required end offset, or at any if that is empty */
+    /** @param writing prepares a write that requires the given end offset, or an unconditional write if it is empty */
     ConditionalWrite(Preconditions conditions, TopicTag tag, Function<OptionalLong, RecordWriting> writing) {
         this.conditions = conditions;
         this.tag = tag;
         this.writing = writing;
     }
 
-    /** Whether a write may create its topic. A missing topic counts as an empty partition for {@code If-Match: "0"}. */
+    /**
+     * Returns whether a write may create its topic. A missing topic is treated as an empty partition for
+     * {@code If-Match: "0"}.
+     */
     static boolean allowsCreation(Preconditions conditions) {
         return !conditions.hasIfMatch()
                 || conditions.requiredTags().orElse(List.of()).contains("0");

@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a leader answered for one partition.
+ * The fetch response for one partition.
  *
- * @param batches whole ones, in an array
- * @param large a batch that is too large to be looked at, in place of {@code batches}
- * @param end of what readers of committed transactions see, -1 when it is not known
+ * @param batches complete batches in a heap buffer
+ * @param large a batch that is too large to decode; if present, {@code batches} is empty
+ * @param end the last stable offset, or -1 if it is unknown
  */
 record Fetched(
         int partition,
@@ -27,12 +27,12 @@ record Fetched(
         Optional<Large> large,
         List<AbortedTransaction> aborted,
         long end) {
-    /** Of a batch, and of a record. */
+    /** The size limit for a batch and for a record. */
     static final int MAX_BYTES = HttpLimits.MAX_RECORD_BYTES;
 
     private static final int UNKNOWN = -1;
 
-    /** What the header of a large batch says. */
+    /** The header fields of an oversized batch. */
     record Large(long baseOffset, long lastOffset, long timestampMs, long producerId, int sizeBytes) {
         static Large of(ByteBuffer header) {
             return new Large(
@@ -44,7 +44,7 @@ record Fetched(
         }
     }
 
-    /** Copies what the answer holds, and gives it back. May read from a file. */
+    /** Copies the records of a response and releases the originals. May read from a file. */
     static Fetched of(PartitionData answer) {
         boolean isLarge = answer.records() != null && answer.records().sizeInBytes() > MAX_BYTES;
         ByteBuffer copy = answer.records() instanceof FetchedRecords records
@@ -83,7 +83,7 @@ record Fetched(
         ByteBuffer room = to.slice(to.position(), length);
         while (room.hasRemaining()) {
             if (range.source().channel().read(room, range.position() + room.position()) < 0) {
-                throw new EOFException("a segment ends before its batch");
+                throw new EOFException("the segment ends in the middle of a batch");
             }
         }
         to.position(to.position() + length);

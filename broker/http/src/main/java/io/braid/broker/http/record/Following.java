@@ -21,17 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends records as events while they come. The id of an event says how far its reader is in all partitions, so that it can go on at any node, after the
- * last event that it has seen: without a gap, and without one twice. Used by one thread at a time.
+ * Streams records as server-sent events as they arrive. Each event id holds the reader's position in all partitions, so
+ * the reader can resume on any node after the last event it received, without gaps or duplicates. Used by one thread at
+ * a time.
  */
 final class Following {
     private static final Logger LOG = LoggerFactory.getLogger(Following.class);
 
-    /** A sign of life follows, which shows whether the client is still there. */
+    /** The maximum fetch wait. After an empty fetch, a heartbeat detects whether the client has disconnected. */
     private static final int MAX_WAIT_MS = 10_000;
 
     private static final int FETCH_BYTES = 256 << 10;
-    /** Of events that wait to be sent. */
+    /** The size limit for a chunk of events. */
     private static final int MAX_PIECE_BYTES = 256 << 10;
 
     private static final long RETRY_MS = 300;
@@ -61,10 +62,12 @@ final class Following {
     }
 
     /**
-     * The answer that begins to follow, once it is known from where.
+     * Resolves the start offsets, and returns the response that starts the stream.
      *
-     * @param outdated whether the topic was deleted or has new partitions; the stream then ends, and the client has to reconnect
-     * @param authorized whether the client may still read the topic; an ACL can be deleted while a fetch waits for records
+     * @param outdated whether the topic was deleted or has new partitions; the stream then ends, and the client
+     *     must reconnect
+     * @param authorized whether the client may still read the topic; an ACL can be deleted while a fetch waits for
+     *     records
      */
     static CompletableFuture<Answer> begin(
             RecordSource source,
@@ -88,8 +91,8 @@ final class Following {
         send(first);
     }
 
-    private void send(ByteArrayOutputStream piece) {
-        var unused = stream.send(piece.toByteArray()).thenRun(() -> {
+    private void send(ByteArrayOutputStream chunk) {
+        var unused = stream.send(chunk.toByteArray()).thenRun(() -> {
             memory.resize(0);
             int pauseMs = source.takePauseMs();
             if (pauseMs == 0) {
@@ -111,26 +114,26 @@ final class Following {
         CompletableFuture<Void> ready = outOfRange ? withinWhatThereIs() : CompletableFuture.completedFuture(null);
         var unused = ready.thenCompose(done -> source.fetch(positions, FETCH_BYTES, MAX_WAIT_MS))
                 .thenApply(this::takeWithinBudget)
-                .whenComplete((piece, failure) -> {
+                .whenComplete((chunk, failure) -> {
                     if (failure == null) {
-                        send(piece);
+                        send(chunk);
                     } else {
                         onFailure(failure instanceof CompletionException ? failure.getCause() : failure);
                     }
                 });
     }
 
-    /** Leaders change and nodes restart: what may pass is tried again, for as long as the reader stays. */
+    /** Retries retriable errors, such as leader changes and node restarts, for as long as the client is connected. */
     private void onFailure(Throwable cause) {
         if (cause instanceof Refusal refusal && refusal.mayPass()) {
             later(RETRY_MS);
             return;
         }
         if (!(cause instanceof Refusal
-                || cause instanceof RejectedExecutionException)) { // the latter when the node stops
+                || cause instanceof RejectedExecutionException)) { // the latter occurs during shutdown
             LOG.error("event=follow_failed topic={}", source.topic().name(), cause);
         }
-        stream.end(); // whoever comes again is told why
+        stream.end(); // the client receives the error when it reconnects
     }
 
     private void later(long ms) {
@@ -139,31 +142,34 @@ final class Following {
 
     // ---- events
 
-    /** Counts a piece until it is sent. If the budget is used up, drops the piece, so that its records are fetched again later. */
+    /**
+     * Charges a chunk to the memory budget until it is sent. If the budget is exhausted, drops the chunk so that its
+     * records are fetched again later.
+     */
     private ByteArrayOutputStream takeWithinBudget(List<Fetched> all) {
         Map<Integer, Long> before = Map.copyOf(positions);
-        ByteArrayOutputStream piece = take(all);
+        ByteArrayOutputStream chunk = take(all);
         try {
-            memory.resize(piece.size());
+            memory.resize(chunk.size());
         } catch (Refusal e) {
             positions.putAll(before);
             throw e;
         }
-        return piece;
+        return chunk;
     }
 
     private ByteArrayOutputStream take(List<Fetched> all) {
-        ByteArrayOutputStream piece = new ByteArrayOutputStream();
+        ByteArrayOutputStream chunk = new ByteArrayOutputStream();
         Errors problem = Errors.NONE;
         boolean moved = false;
         List<Fetched> inTurn = new ArrayList<>(all);
-        Collections.rotate(inTurn, rounds++); // or the first partitions would leave no room for the others
+        Collections.rotate(inTurn, rounds++); // otherwise the first partitions would starve the others
         for (Fetched fetched : inTurn) {
             if (fetched.error() == Errors.OFFSET_OUT_OF_RANGE) {
                 outOfRange = true;
             } else if (fetched.error() != Errors.NONE) {
                 problem = fetched.error();
-            } else if (piece.size() < MAX_PIECE_BYTES) {
+            } else if (chunk.size() < MAX_PIECE_BYTES) {
                 int partition = fetched.partition();
                 long before = positions.get(partition);
                 long next = RecordScan.forEach(
@@ -173,52 +179,55 @@ final class Following {
                             positions.put(partition, record.offset() + 1);
                             if (query.filter().takes(record)) {
                                 event(
-                                        piece,
+                                        chunk,
                                         RecordReading.stored(partition, record, query.maxValue())
                                                 .orPlaceholder());
                             }
-                            return piece.size() < MAX_PIECE_BYTES;
+                            return chunk.size() < MAX_PIECE_BYTES;
                         },
                         (offset, timestampMs, size) -> {
                             positions.put(partition, offset + 1);
-                            event(piece, StoredRecord.large(partition, offset, timestampMs, size));
+                            event(chunk, StoredRecord.large(partition, offset, timestampMs, size));
                         });
                 positions.put(partition, next);
                 moved |= next > before;
             }
         }
-        if (piece.size() == 0 && moved) {
-            position(piece); // a filter let nothing through
-        } else if (piece.size() == 0 && problem != Errors.NONE) { // else it shows again once these are sent
+        if (chunk.size() == 0 && moved) {
+            position(chunk); // the filter matched no record
+        } else if (chunk.size() == 0
+                && problem != Errors.NONE) { // if there are events to send, the next fetch reports the error again
             throw Refusal.of(problem);
-        } else if (piece.size() == 0) {
-            text(piece, ":\n\n");
+        } else if (chunk.size() == 0) {
+            text(chunk, ":\n\n");
         }
-        return piece;
+        return chunk;
     }
 
-    private void event(ByteArrayOutputStream piece, StoredRecord record) {
-        text(piece, "id: " + eventId() + "\nevent: record\ndata: ");
-        Answer.write(out -> RecordJson.write(out, record, query.format()), piece);
-        text(piece, "\n\n");
+    private void event(ByteArrayOutputStream chunk, StoredRecord record) {
+        text(chunk, "id: " + eventId() + "\nevent: record\ndata: ");
+        Answer.write(out -> RecordJson.write(out, record, query.format()), chunk);
+        text(chunk, "\n\n");
     }
 
-    /** Tells how far this is when there is nothing else to tell. */
-    private void position(ByteArrayOutputStream piece) {
-        text(piece, "id: " + eventId() + "\nevent: position\ndata: ");
-        Answer.write(out -> Positions.write(out, positions), piece);
-        text(piece, "\n\n");
+    /** Appends an event that reports only the current position. */
+    private void position(ByteArrayOutputStream chunk) {
+        text(chunk, "id: " + eventId() + "\nevent: position\ndata: ");
+        Answer.write(out -> Positions.write(out, positions), chunk);
+        text(chunk, "\n\n");
     }
 
     private String eventId() {
         return query.tag().appendTo(Positions.text(positions));
     }
 
-    private static void text(ByteArrayOutputStream piece, String text) {
-        piece.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+    private static void text(ByteArrayOutputStream chunk, String text) {
+        chunk.writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Retention was faster, or the end of a log was lost: the reader goes on with what there is. */
+    /**
+     * Clamps the positions to the available range, after retention has deleted unread records or the log was truncated.
+     */
     private CompletableFuture<Void> withinWhatThereIs() {
         return source.offsets(positions.keySet(), RecordSource.EARLIEST)
                 .thenCompose(starts -> source.offsets(positions.keySet(), RecordSource.LATEST)

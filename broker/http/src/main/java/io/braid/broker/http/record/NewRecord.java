@@ -5,12 +5,12 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * A record as somebody wants to have it written. Immutable.
+ * A record to be produced. Immutable.
  *
- * @param partition empty when the key decides, or chance
+ * @param partition empty if the partition is chosen by key, or randomly without a key
  */
 record NewRecord(OptionalInt partition, SimpleRecord record) {
-    /** What a record takes in a batch, beside its texts. */
+    /** The estimated overhead of a record or header in a batch. */
     private static final int OVERHEAD = 32;
 
     /** Estimates the heap that the record and its part of the response need. */
@@ -18,7 +18,7 @@ record NewRecord(OptionalInt partition, SimpleRecord record) {
         return sizeBytes() + 300L + 100L * record.headers().length;
     }
 
-    /** What it takes in a request, about. */
+    /** Estimates the size of the record in a produce request. */
     int sizeBytes() {
         int bytes = OVERHEAD + (record.key() == null ? 0 : record.key().remaining());
         bytes += record.value() == null ? 0 : record.value().remaining();

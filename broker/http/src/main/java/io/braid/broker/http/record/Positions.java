@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * How far somebody has read: by partition, the offset of what comes next. As text it is {@code 0:17,3:5}; partitions that are not in it are read from
- * their beginning. Stateless.
+ * Parses and formats a reader's position: the next offset in each partition, such as {@code 0:17,3:5}. Omitted
+ * partitions are read from the beginning. Stateless.
  */
 final class Positions {
     /** Matched against each pair, because a repeated group would recurse once per pair. */
     private static final Pattern PAIR = Pattern.compile("[0-9]{1,9}:[0-9]{1,18}");
-    /** The same as JSON has it. */
+    /** Positions in the form of a JSON object. */
     private static final Pattern OBJECT = Pattern.compile("\\{[0-9:,\"\\s]*}");
 
     private Positions() {}
@@ -36,7 +36,7 @@ final class Positions {
     static Map<Integer, Long> parse(String text) {
         String plain = plain(text);
         if (!isPairs(plain)) {
-            throw Refusal.invalid(text + " are no positions such as 0:17,3:5");
+            throw Refusal.invalid("invalid positions " + text + "; use the form 0:17,3:5");
         }
         Map<Integer, Long> positions = new TreeMap<>();
         for (String pair : plain.split(",", -1)) {
@@ -48,7 +48,7 @@ final class Positions {
         return positions;
     }
 
-    /** Never empty: browsers do not send back an empty id. */
+    /** Formats positions. The result is never empty, because browsers do not send back an empty event id. */
     static String text(Map<Integer, Long> positions) {
         String text = positions.entrySet().stream()
                 .filter(position -> position.getValue() > 0)

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Which records are wanted: by key, by text in the value, and by a header. Immutable. */
+/** Selects records by key, by a substring of the value, and by a header. Immutable. */
 final class RecordFilter {
     private final Optional<byte[]> key;
     private final boolean keyBegins;
@@ -29,14 +29,14 @@ final class RecordFilter {
         this.headerValue = headerValue;
     }
 
-    /** The parameters {@code key}, {@code value} and {@code header}. */
+    /** Reads the query parameters {@code key}, {@code value} and {@code header}. */
     static RecordFilter of(Query query) {
         Optional<String> key = query.text("key");
         boolean begins = key.filter(text -> text.endsWith("*")).isPresent();
         Optional<String> header = query.text("header").filter(text -> !text.isEmpty());
         int colon = header.map(text -> text.indexOf(':')).orElse(-1);
         if (colon == 0) {
-            throw Refusal.invalid("header=" + header.get() + " does not begin with a name, as name:text does");
+            throw Refusal.invalid("header=" + header.get() + " has no header name; use name or name:text");
         }
         return new RecordFilter(
                 key.map(text -> bytes(begins ? text.substring(0, text.length() - 1) : text)),
@@ -50,7 +50,7 @@ final class RecordFilter {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether it takes all. */
+    /** Returns whether the filter matches every record. */
     boolean isOpen() {
         return key.isEmpty() && value.isEmpty() && headerName.isEmpty();
     }

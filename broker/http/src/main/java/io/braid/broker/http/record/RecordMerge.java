@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Puts the records of several partitions in the order of their time, as far as is known: one is given out once each other partition has shown its next, or
- * its end. Used by one thread at a time.
+ * Merges the records of several partitions by timestamp. A record is emitted once every other partition has a buffered
+ * record or has reached its end. Used by one thread at a time.
  */
 final class RecordMerge {
     private static final Comparator<StoredRecord> BY_TIME =
             Comparator.comparingLong(StoredRecord::timestampMs).thenComparingInt(StoredRecord::partition);
 
-    /** One partition. */
+    /** The buffered records and scan position of one partition. */
     private static final class Lane {
         final ArrayDeque<StoredRecord> waiting = new ArrayDeque<>();
         long looked;
@@ -34,16 +34,17 @@ final class RecordMerge {
     private long heldBytes;
 
     /**
-     * Begins.
-     *
-     * @param from where to begin, by partition
-     * @param ends where each ends, as far as this reading is concerned
+     * @param from the start offset of each partition
+     * @param ends the offset at which this read stops in each partition
      */
     RecordMerge(Map<Integer, Long> from, Map<Integer, Long> ends) {
         from.forEach((partition, offset) -> lanes.put(partition, new Lane(offset, ends.get(partition))));
     }
 
-    /** Partitions of which more has to be seen, with the offsets where that is; none when all have ended or have something waiting. */
+    /**
+     * Returns the partitions that must be fetched, with their fetch offsets. Empty if every partition has ended or has
+     * a buffered record.
+     */
     Map<Integer, Long> wanted() {
         Map<Integer, Long> wanted = new TreeMap<>();
         lanes.forEach((partition, lane) -> {
@@ -54,12 +55,12 @@ final class RecordMerge {
         return wanted;
     }
 
-    /** Records of a partition that wait. */
+    /** Returns the number of buffered records of a partition. */
     int waiting(int partition) {
         return lanes.get(partition).waiting.size();
     }
 
-    /** What all waiting records take in memory. */
+    /** Returns the heap size of all buffered records. */
     long heldBytes() {
         return heldBytes;
     }
@@ -69,13 +70,13 @@ final class RecordMerge {
         heldBytes += record.heldBytes();
     }
 
-    /** A partition was looked at up to an offset. */
+    /** Records that a partition has been scanned up to an offset. */
     void looked(int partition, long next) {
         Lane lane = lanes.get(partition);
         lane.looked = Math.max(lane.looked, next);
     }
 
-    /** Takes the earliest that waits. */
+    /** Removes and returns the buffered record with the earliest timestamp. */
     Optional<StoredRecord> poll() {
         Optional<Lane> first = lanes.values().stream()
                 .filter(lane -> !lane.waiting.isEmpty())
@@ -87,7 +88,7 @@ final class RecordMerge {
         });
     }
 
-    /** Where to go on, by partition. */
+    /** Returns the offset at which to resume in each partition. */
     Map<Integer, Long> positions() {
         Map<Integer, Long> positions = new TreeMap<>();
         lanes.forEach((partition, lane) -> positions.put(
@@ -96,7 +97,7 @@ final class RecordMerge {
         return positions;
     }
 
-    /** Whether everything was given out. */
+    /** Returns whether all records have been emitted. */
     boolean atEnd() {
         return lanes.values().stream().allMatch(lane -> lane.atEnd() && lane.waiting.isEmpty());
     }

@@ -28,7 +28,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 public final class RecordParser {
     public static final int MAX_RECORDS = 10_000;
 
-    /** Headers of all records of a request. */
+    /** The limit for headers across all records of a request. */
     public static final int MAX_HEADERS = 100_000;
 
     private static final JsonFactory GENERATORS = new JsonFactory();
@@ -44,7 +44,10 @@ public final class RecordParser {
         this.nowMs = nowMs;
     }
 
-    /** Returns the one record that a body is, or the records in its member {@code records}. Throws a {@link Refusal} for anything else. */
+    /**
+     * Parses a body that is either a single record or an object with a {@code records} array. Throws a {@link Refusal}
+     * for anything else.
+     */
     static List<NewRecord> parse(InputStream body, long nowMs) {
         return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs).body());
     }
@@ -64,7 +67,7 @@ public final class RecordParser {
             records.add(record(where + "."));
         }
         if (records.isEmpty() || records.size() > MAX_RECORDS) {
-            throw Refusal.invalid("records must be a list of 1 to " + MAX_RECORDS);
+            throw Refusal.invalid("records must be an array of 1 to " + MAX_RECORDS + " records");
         }
         if (parser.nextToken() != JsonToken.END_OBJECT) {
             throw Refusal.invalid("a body with records cannot also have " + parser.currentName());
@@ -94,7 +97,7 @@ public final class RecordParser {
             }
         }
         if (!seen.contains("value")) {
-            throw Refusal.invalid(path + "value is missing; null stands for a record that deletes its key");
+            throw Refusal.invalid(path + "value is missing; use null to write a tombstone");
         }
         return new NewRecord(partition, new SimpleRecord(timestampMs, key, value, headers.toArray(Header[]::new)));
     }
@@ -103,25 +106,25 @@ public final class RecordParser {
     private String enterField(Set<String> seen, String path) throws IOException {
         String name = parser.currentName();
         if (!seen.add(name)) {
-            throw Refusal.invalid(path + name + " is given twice");
+            throw Refusal.invalid(path + name + " is specified more than once");
         }
         parser.nextToken();
         return name;
     }
 
-    private OptionalInt partition(String what) throws IOException {
+    private OptionalInt partition(String fieldPath) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return OptionalInt.empty();
         }
         if (!parser.isExpectedNumberIntToken()
                 || parser.getNumberType() != NumberType.INT
                 || parser.getIntValue() < 0) {
-            throw Refusal.invalid(what + " must be an integer from 0 to " + Integer.MAX_VALUE);
+            throw Refusal.invalid(fieldPath + " must be an integer from 0 to " + Integer.MAX_VALUE);
         }
         return OptionalInt.of(parser.getIntValue());
     }
 
-    private long timestamp(String what) throws IOException {
+    private long timestamp(String fieldPath) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return nowMs;
         }
@@ -129,38 +132,38 @@ public final class RecordParser {
                 && parser.getTextLength() <= MAX_TIME_CHARS;
         long timestampMs = plausible ? Query.time(parser.getText()) : -1;
         if (timestampMs < 0) {
-            throw Refusal.invalid(what + " must be milliseconds since 1970, or a time that is not before 1970");
+            throw Refusal.invalid(fieldPath + " must be epoch milliseconds or a timestamp that is not before 1970");
         }
         return timestampMs;
     }
 
     /** Accepts a list of objects with a name and a value, or an object of names and values. */
-    private List<Header> headers(String what) throws IOException {
+    private List<Header> headers(String fieldPath) throws IOException {
         List<Header> headers = new ArrayList<>();
         if (parser.isExpectedStartObjectToken()) {
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                 parser.nextToken();
-                headers.add(header(name, bytes(what)));
+                headers.add(header(name, bytes(fieldPath)));
             }
         } else if (parser.isExpectedStartArrayToken()) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                headers.add(listedHeader(what));
+                headers.add(listedHeader(fieldPath));
             }
         } else if (!parser.hasToken(JsonToken.VALUE_NULL)) {
-            throw Refusal.invalid(what + " must be a list or an object");
+            throw Refusal.invalid(fieldPath + " must be an array or an object");
         }
         return headers;
     }
 
-    private Header listedHeader(String what) throws IOException {
+    private Header listedHeader(String fieldPath) throws IOException {
         String name = null;
         byte[] value = null;
         Set<String> seen = new HashSet<>();
         boolean valid = parser.isExpectedStartObjectToken();
         while (valid && parser.nextToken() == JsonToken.FIELD_NAME) {
-            String field = enterField(seen, what + ".");
+            String field = enterField(seen, fieldPath + ".");
             if (field.equals("value")) {
-                value = bytes(what);
+                value = bytes(fieldPath);
             } else if (field.equals("name") && parser.hasToken(JsonToken.VALUE_STRING)) {
                 name = parser.getText();
             } else {
@@ -168,7 +171,7 @@ public final class RecordParser {
             }
         }
         if (!valid || name == null) {
-            throw Refusal.invalid(what + " must be objects with a name and a value");
+            throw Refusal.invalid(fieldPath + " must be objects with a name and a value");
         }
         return header(name, value);
     }
@@ -181,7 +184,7 @@ public final class RecordParser {
     }
 
     /** Returns null for null, a string as UTF-8, {@code {"base64": "..."}} decoded, and any other value as compact JSON. */
-    private byte[] bytes(String what) throws IOException {
+    private byte[] bytes(String fieldPath) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return null;
         }
@@ -198,7 +201,7 @@ public final class RecordParser {
                         String text = parser.getText();
                         if (parser.nextToken() == JsonToken.END_OBJECT) {
                             out.writeNull(); // completes the output, which is not used
-                            return decode(text, what);
+                            return decode(text, fieldPath);
                         }
                         out.writeString(text);
                     }
@@ -213,7 +216,7 @@ public final class RecordParser {
         return bytes.toByteArray();
     }
 
-    /** Encodes a long string piece by piece, which avoids two temporary copies. */
+    /** Encodes a long string in chunks, which avoids two temporary copies. */
     private byte[] string(ByteArrayBuilder bytes) throws IOException {
         if (parser.getTextLength() < 1 << 16) {
             return parser.getText().getBytes(StandardCharsets.UTF_8);
@@ -224,11 +227,11 @@ public final class RecordParser {
         return bytes.toByteArray();
     }
 
-    private static byte[] decode(String base64, String what) {
+    private static byte[] decode(String base64, String fieldPath) {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw Refusal.invalid(what + " is not base64: " + e.getMessage());
+            throw Refusal.invalid(fieldPath + " is not valid base64: " + e.getMessage());
         }
     }
 }

@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * What somebody wants to read. Immutable.
+ * The parameters of a request to read records. Immutable.
  *
- * @param tag for the positions in the response
- * @param limit records
- * @param maxBytes that are read from the logs for it
- * @param maxValue bytes of a key, a value or a header's value that are shown
+ * @param tag the topic id for the positions in the response
+ * @param limit the maximum number of records
+ * @param maxBytes the maximum number of bytes to read from the logs
+ * @param maxValue the size in bytes at which keys, values and header values are truncated
  */
 record RecordQuery(
         Set<Integer> partitions,
@@ -31,11 +31,11 @@ record RecordQuery(
         int limit,
         int maxBytes,
         int maxValue) {
-    /** Of all that read or follow. */
+    /** The query parameters of both paged reads and event streams. */
     static final Set<String> PARAMETERS =
             Set.of("partition", "from", "key", "value", "header", "as", "limit", "maxBytes", "maxValue", "lastEventId");
 
-    /** Partitions that are read together. */
+    /** The limit for partitions in one read. */
     static final int MAX_PARTITIONS = HttpLimits.MAX_READ_PARTITIONS;
 
     private static final int MAX_LIMIT = HttpLimits.MAX_PAGE_ELEMENTS;
@@ -45,25 +45,25 @@ record RecordQuery(
     private static final int MOST_VALUE = 1 << 20;
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
-    /** Where to begin. */
+    /** The kind of start position. */
     enum Place {
         EARLIEST,
         LATEST,
         /** At an offset of the only partition. */
         OFFSET,
-        /** At the first record of a time. */
+        /** At the first record at or after a timestamp. */
         TIME,
-        /** So many records before the end of each partition. */
+        /** A number of records before the end of each partition. */
         LAST,
-        /** Where somebody was before. */
+        /** At the positions that an earlier response returned. */
         POSITIONS
     }
 
     /**
-     * Where to begin.
+     * The start position of a read.
      *
-     * @param number offset, milliseconds or records
-     * @param positions for {@link Place#POSITIONS}
+     * @param number an offset, a timestamp or a record count, depending on the kind
+     * @param positions the offsets for {@link Place#POSITIONS}
      */
     record Start(Place place, long number, Map<Integer, Long> positions) {
         static Start at(Place place, long number) {
@@ -105,8 +105,8 @@ record RecordQuery(
         Set<Integer> partitions = new TreeSet<>();
         if (text.isEmpty()) {
             if (count > MAX_PARTITIONS) {
-                throw Refusal.invalid("topic " + topic.name() + " has " + count + " partitions: name up to "
-                        + MAX_PARTITIONS + " of them, as partition=0-" + (MAX_PARTITIONS - 1) + " does");
+                throw Refusal.invalid("topic " + topic.name() + " has " + count + " partitions; select up to "
+                        + MAX_PARTITIONS + " of them, for example with partition=0-" + (MAX_PARTITIONS - 1));
             }
             IntStream.range(0, count).forEach(partitions::add);
             return partitions;
@@ -120,13 +120,13 @@ record RecordQuery(
             int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
             Cluster.checkPartition(last, topic);
             if (last - first >= MAX_PARTITIONS) {
-                throw Refusal.invalid("partition=" + text + " names more than " + MAX_PARTITIONS);
+                throw Refusal.invalid("partition=" + text + " selects more than " + MAX_PARTITIONS + " partitions");
             }
             IntStream.rangeClosed(first, last).forEach(partitions::add);
         }
         if (partitions.isEmpty() || partitions.size() > MAX_PARTITIONS) {
-            throw Refusal.invalid(
-                    "partition=" + text + " names " + partitions.size() + " partitions, not 1 to " + MAX_PARTITIONS);
+            throw Refusal.invalid("partition=" + text + " selects " + partitions.size() + " partitions; select 1 to "
+                    + MAX_PARTITIONS);
         }
         return partitions;
     }
@@ -149,15 +149,16 @@ record RecordQuery(
         }
         if (from.matches("[0-9]{1,18}")) {
             if (partitions.size() > 1) {
-                throw Refusal.invalid("from=" + from + " is an offset in one partition, and topic " + topic.name()
-                        + " has several: say which with partition=");
+                throw Refusal.invalid("from=" + from + " is an offset in a single partition, but topic " + topic.name()
+                        + " has several; select one with partition=");
             }
             return Start.at(Place.OFFSET, Long.parseLong(from));
         }
         if (Positions.isPositions(from)) {
             return new Start(Place.POSITIONS, 0, Positions.parse(from));
         }
-        throw Refusal.invalid("from=" + from + " is none of earliest, latest, an offset, time:2026-12-31T23:59:59Z,"
-                + " time:MILLISECONDS, last:1 to last:" + MAX_LIMIT + ", or positions such as 0:17,3:5");
+        throw Refusal.invalid("invalid from=" + from
+                + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, last:1 to last:"
+                + MAX_LIMIT + ", or positions such as 0:17,3:5");
     }
 }

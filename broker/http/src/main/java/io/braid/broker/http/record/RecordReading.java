@@ -19,11 +19,14 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 
-/** One answer full of records: fetches piece by piece until there are enough, or a limit is reached. Used by one thread at a time. */
+/**
+ * Reads one page of records. It fetches repeatedly until the page is full or a limit is reached. Used by one thread at
+ * a time.
+ */
 final class RecordReading {
     private static final int FIRST_BYTES = 128 << 10;
     private static final int LARGEST_BYTES = 2 << 20;
-    /** Of records that wait for those of other partitions. */
+    /** The limit for records that are buffered while other partitions are fetched. */
     private static final int MAX_HELD_BYTES = 4 << 20;
 
     private static final int MAX_ANSWER_BYTES = HttpLimits.MAX_PAGE_BYTES;
@@ -61,7 +64,7 @@ final class RecordReading {
                                 positions(source, query, starts, ends).thenApply(from -> new RecordMerge(from, ends))));
     }
 
-    /** Where to begin in each partition, within what there is. */
+    /** Resolves the start offset of each partition, clamped to the available range. */
     static CompletableFuture<Map<Integer, Long>> positions(
             RecordSource source, RecordQuery query, Map<Integer, Long> starts, Map<Integer, Long> ends) {
         RecordQuery.Start start = query.start();
@@ -158,9 +161,8 @@ final class RecordReading {
             if (fetched.error() != Errors.NONE) {
                 throw Refusal.of(
                         fetched.error(),
-                        "partition " + fetched.partition() + " of "
-                                + source.topic().name() + " cannot be read: "
-                                + fetched.error().message());
+                        "cannot read partition " + fetched.partition() + " of "
+                                + source.topic().name() + ": " + fetched.error().message());
             }
             scannedBytes += fetched.large()
                     .map(Fetched.Large::sizeBytes)
@@ -182,12 +184,13 @@ final class RecordReading {
                             (offset, timestampMs, size) ->
                                     merge.add(StoredRecord.large(fetched.partition(), offset, timestampMs, size))));
         }
-        if (scannedBytes == before) { // a leader has nothing for what should be there: another one may be elected
+        if (scannedBytes
+                == before) { // the leader returned nothing below the end offset; a leader election may be in progress
             throw Refusal.of(Errors.OFFSET_NOT_AVAILABLE, "the leader does not have all records yet");
         }
     }
 
-    /** What is shown of a record. */
+    /** Copies a record, truncating its key, value and header values to {@code maxValue} bytes. */
     static StoredRecord stored(int partition, Record record, int maxValue) {
         List<StoredRecord.Header> headers = new ArrayList<>();
         for (Header header : record.headers()) {
@@ -205,7 +208,7 @@ final class RecordReading {
                 record.sizeInBytes());
     }
 
-    // ---- answering
+    // ---- response
 
     private Answer answer() {
         Map<Integer, Long> next = merge.positions();

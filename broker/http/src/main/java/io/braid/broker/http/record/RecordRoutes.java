@@ -26,11 +26,11 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Records: to read, to see whole, and to write. Thread-safe. */
+/** The routes that read and write records. Thread-safe. */
 public final class RecordRoutes {
     private static final String RECORDS = "/v1/topics/{topic}/records";
     private static final int METADATA_VERSION = 12;
-    /** Each may take some MiB. */
+    /** The limit for concurrent reads, each of which may use several MiB. */
     private static final int MAX_READINGS = 4;
 
     /** Larger bodies are parsed one at a time, because a long string temporarily needs several times its size. */
@@ -139,9 +139,8 @@ public final class RecordRoutes {
                 (first, timestampMs, size) -> {
                     throw Refusal.of(
                             Errors.MESSAGE_TOO_LARGE,
-                            "the record is in a batch with more than " + Fetched.MAX_BYTES
-                                    + " bytes, or with a record of more than " + RecordScan.MAX_HEADERS
-                                    + " headers: read it with a Kafka client");
+                            "the record's batch exceeds " + Fetched.MAX_BYTES + " bytes or has a record with more than "
+                                    + RecordScan.MAX_HEADERS + " headers; read it with a Kafka client");
                 });
         return found.stream().findFirst();
     }
@@ -185,7 +184,7 @@ public final class RecordRoutes {
                 : parsing.get();
     }
 
-    /** The first record makes its topic, where Kafka's producers may do so too. */
+    /** Auto-creates the topic under the same conditions as for a Kafka producer. */
     private CompletableFuture<TopicImage> created(Call call, String name) {
         MetadataRequestData request = new MetadataRequestData()
                 .setTopics(List.of(new MetadataRequestTopic().setName(name)))

@@ -19,32 +19,28 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
-/** Goes over what was fetched of a partition, as a consumer that reads committed transactions only. Stateless. */
+/** Iterates over the fetched records of a partition with {@code read_committed} semantics. Stateless. */
 final class RecordScan {
-    /** Each header of a record becomes several objects, however small it is. */
+    /** The limit for headers in one record. Each header becomes several objects, however small it is. */
     static final int MAX_HEADERS = 10_000;
 
-    /** Takes records. */
+    /** Receives records. */
     @FunctionalInterface
     interface Sink {
-        /** Takes a record, which is good until this returns. False when no further one is wanted. */
+        /** Receives a record, which is valid only during this call. Returns false to stop the scan. */
         boolean take(Record record);
     }
 
-    /** Takes what stands for a batch with records that are too large to be read here. */
+    /** Receives a placeholder for each batch whose records are too large to decode. */
     @FunctionalInterface
     interface LargeSink {
-        /**
-         * Takes a place in the log.
-         *
-         * @param sizeBytes of the batch
-         */
+        /** Receives the position and size of an oversized batch. */
         void take(long offset, long timestampMs, int sizeBytes);
     }
 
     private RecordScan() {}
 
-    /** The same for an answer, which may be a single large batch. */
+    /** Scans a fetch response, which may consist of a single oversized batch. */
     static long forEach(Fetched fetched, long from, Sink sink, LargeSink largeSink) {
         if (fetched.large().isEmpty()) {
             return forEach(fetched.batches(), fetched.aborted(), from, sink, largeSink);
@@ -57,18 +53,18 @@ final class RecordScan {
     }
 
     /**
-     * Hands out the records from an offset on, without control records and those of aborted transactions.
+     * Passes the records from an offset onward to the sink, skipping control records and aborted transactions.
      *
-     * @param batches whole ones
-     * @param aborted transactions, as the answer to a fetch names them
-     * @return the offset behind the last record that was looked at
+     * @param batches complete batches
+     * @param aborted the aborted transactions from the fetch response
+     * @return the offset after the last scanned record
      */
     static long forEach(
             ByteBuffer batches, List<AbortedTransaction> aborted, long from, Sink sink, LargeSink largeSink) {
         PriorityQueue<AbortedTransaction> toCome =
                 new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
         toCome.addAll(aborted);
-        Set<Long> open = new HashSet<>(); // producers whose transaction was aborted further on
+        Set<Long> open = new HashSet<>(); // producers whose current transaction ends with an abort marker
         long next = from;
         int at = batches.position();
         for (RecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {

@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Asks the leaders of a topic's partitions, as a consumer of committed transactions would. Thread-safe. */
+/** Queries the leaders of a topic's partitions as a {@code read_committed} consumer. Thread-safe. */
 public final class RecordSource {
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
@@ -45,7 +45,7 @@ public final class RecordSource {
         this.topic = topic;
     }
 
-    /** How long to wait before more is asked. */
+    /** Returns and resets the throttle time that must pass before the next request. */
     int takePauseMs() {
         return client.takePauseMs();
     }
@@ -55,9 +55,9 @@ public final class RecordSource {
     }
 
     /**
-     * Offsets by partition.
+     * Looks up an offset in each partition. The offset is -1 if no record matches.
      *
-     * @param timestamp {@link #LATEST}, {@link #EARLIEST}, or that of the first record that is wanted; -1 where there is none
+     * @param timestamp {@link #LATEST}, {@link #EARLIEST}, or the timestamp to search for
      */
     public CompletableFuture<Map<Integer, Long>> offsets(Collection<Integer> partitions, long timestamp) {
         return listOffsets(
@@ -104,7 +104,7 @@ public final class RecordSource {
                     answer.topics().forEach(one -> one.partitions().forEach(partition -> {
                         Refusal.check(
                                 partition.errorCode(),
-                                "partition " + partition.partitionIndex() + " of " + topic.name() + " cannot be read: "
+                                "cannot read partition " + partition.partitionIndex() + " of " + topic.name() + ": "
                                         + Errors.forCode(partition.errorCode()).message());
                         result.apply(partition).ifPresent(value -> offsets.put(partition.partitionIndex(), value));
                     }));
@@ -113,10 +113,10 @@ public final class RecordSource {
     }
 
     /**
-     * Reads batches that hold the positions or lie behind them. While the client's quota allows no records, a read without a wait
+     * Fetches the batches at or after the positions. While the client's quota allows no records, a fetch without a wait
      * retries for {@link #MAX_QUOTA_WAIT_MS} and then fails with THROTTLING_QUOTA_EXCEEDED.
      *
-     * @param maxWaitMs how long to wait for the first of them
+     * @param maxWaitMs the maximum time to wait for the first batch
      */
     CompletableFuture<List<Fetched>> fetch(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
         return maxWaitMs > 0 ? fetchOnce(positions, maxBytes, maxWaitMs) : fetchWithinQuota(positions, maxBytes, 0);
@@ -175,7 +175,10 @@ public final class RecordSource {
         });
     }
 
-    /** The times of the records at some offsets, or of the first behind them; those that are not found at once are left out. */
+    /**
+     * Returns the timestamp of the first record at or after each position. Partitions for which a single fetch returns
+     * no record are omitted.
+     */
     public CompletableFuture<Map<Integer, Long>> timesAt(Map<Integer, Long> positions, int maxBytes) {
         return fetchOnce(positions, maxBytes, 0).thenApply(all -> {
             Map<Integer, Long> times = new TreeMap<>();

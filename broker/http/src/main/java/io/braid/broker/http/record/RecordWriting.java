@@ -29,12 +29,15 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
-/** Writes the records of one request, in their order, and waits until all in-sync replicas have them. Used by one thread at a time. */
+/**
+ * Produces the records of one request in order, and waits until all in-sync replicas have them. Used by one thread at a
+ * time.
+ */
 final class RecordWriting {
     private static final int PRODUCE_VERSION = 13;
     private static final short ACKS_ALL = -1;
     private static final int TIMEOUT_MS = 30_000;
-    /** Half of what a batch may have unless a topic says otherwise. */
+    /** Half of the default batch size limit. */
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private final Client client;
@@ -44,7 +47,7 @@ final class RecordWriting {
     private final OptionalLong onlyAt;
     private final List<Written> records = new ArrayList<>();
 
-    /** A record with its place, or the reason why it has none. */
+    /** A record and its outcome: an offset or an error. */
     private static final class Written {
         final int partition;
         final NewRecord given;
@@ -68,7 +71,10 @@ final class RecordWriting {
         this.onlyAt = onlyAt;
     }
 
-    /** @param onlyAt where their only partition has to end; anything else is refused */
+    /**
+     * @param onlyAt the end offset that the partition must have for the write to succeed; empty for an
+     *     unconditional write
+     */
     static RecordWriting of(
             Client client,
             Writers writers,
@@ -103,7 +109,7 @@ final class RecordWriting {
                 });
     }
 
-    /** As Kafka's producers choose it. */
+    /** Chooses the partition as Kafka's producer does. */
     private static int partitionOf(NewRecord record, TopicImage topic, int withoutKey) {
         if (record.partition().isPresent()) {
             Cluster.checkPartition(record.partition().getAsInt(), topic);
@@ -115,7 +121,7 @@ final class RecordWriting {
                         Utils.toArray(record.record().key()), topic.partitionCount());
     }
 
-    /** A piece after the other, so that their order is kept; after an error nothing more is written. */
+    /** Sends the records in sequential chunks to preserve their order, and stops at the first error. */
     private CompletableFuture<Void> writeFrom(int first) {
         if (first == records.size()) {
             return CompletableFuture.completedFuture(null);
@@ -132,25 +138,25 @@ final class RecordWriting {
             byPartition.computeIfAbsent(next.partition, id -> new ArrayList<>()).add(next);
             end++;
         }
-        List<Written> piece = records.subList(first, end);
+        List<Written> chunk = records.subList(first, end);
         int size = bytes;
-        int behind = end;
+        int nextIndex = end;
         return writers.take(client)
                 .thenCompose(writer -> client.send(
                                 request(writer, byPartition), PRODUCE_VERSION, size, ProduceResponseData.class)
                         .thenAccept(answer -> {
                             answer.responses().forEach(of -> of.partitionResponses()
                                     .forEach(partition -> settle(byPartition.get(partition.index()), partition)));
-                            if (piece.stream().allMatch(one -> one.offset >= 0)) {
+                            if (chunk.stream().allMatch(one -> one.offset >= 0)) {
                                 byPartition.forEach(
                                         (partition, batch) -> writer.advance(topic.id(), partition, batch.size()));
                                 writers.giveBack(writer);
-                            } else if (piece.get(0).refusedByCondition) {
-                                writers.giveBack(writer); // nothing has its sequence
+                            } else if (chunk.get(0).refusedByCondition) {
+                                writers.giveBack(writer); // the rejected write consumed no sequence numbers
                             }
                         }))
-                .thenCompose(done -> piece.stream().allMatch(one -> one.offset >= 0)
-                        ? writeFrom(behind)
+                .thenCompose(done -> chunk.stream().allMatch(one -> one.offset >= 0)
+                        ? writeFrom(nextIndex)
                         : CompletableFuture.completedFuture(null));
     }
 
@@ -197,7 +203,8 @@ final class RecordWriting {
 
     private Refusal elsewhere(int partition, long end) {
         return preconditionFailed(
-                "partition " + partition + " of " + topic.name() + " ends at " + end + ", not at " + onlyAt.getAsLong(),
+                "the end offset of partition " + partition + " of " + topic.name() + " is " + end + ", not "
+                        + onlyAt.getAsLong(),
                 end,
                 tag.etag(end));
     }
@@ -210,7 +217,7 @@ final class RecordWriting {
         return records.stream().allMatch(one -> one.partition == records.get(0).partition);
     }
 
-    // ---- answering
+    // ---- response
 
     private Answer answer() {
         Optional<Refusal> refusal =

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A record as it is shown. Immutable.
+ * A record as it appears in a response. Immutable.
  *
- * @param key empty for none; it may be cut, as values are
- * @param value empty for none
- * @param sizeBytes of the whole record
+ * @param key empty for a null key; may be truncated
+ * @param value empty for a null value; may be truncated
+ * @param sizeBytes the size of the complete record
  */
 record StoredRecord(
         int partition,
@@ -20,7 +20,7 @@ record StoredRecord(
         List<Header> headers,
         int sizeBytes) {
 
-    /** What stands for records that are too large to be shown. */
+    /** Creates a placeholder for records that are too large to return. */
     static StoredRecord large(int partition, long offset, long timestampMs, int sizeBytes) {
         Optional<Bytes> nothing = Optional.of(new Bytes(ByteBuffer.allocate(0), true));
         return new StoredRecord(partition, offset, timestampMs, Optional.empty(), nothing, List.of(), sizeBytes);
@@ -29,13 +29,13 @@ record StoredRecord(
     record Header(String name, Optional<Bytes> value) {}
 
     /**
-     * What is left of some bytes.
+     * A byte string that may be truncated.
      *
-     * @param left read-only
-     * @param cut whether there were more
+     * @param left the retained bytes, read-only
+     * @param cut whether bytes were dropped
      */
     record Bytes(ByteBuffer left, boolean cut) {
-        /** A copy, so that what is around them need not be kept. */
+        /** Copies up to {@code max} bytes, so that the enclosing buffer can be released. */
         static Optional<Bytes> of(ByteBuffer bytes, int max) {
             if (bytes == null) {
                 return Optional.empty();
@@ -67,7 +67,7 @@ record StoredRecord(
                 : this;
     }
 
-    /** Whether anything of it is missing. */
+    /** Returns whether the key, the value or a header value is truncated. */
     boolean isCut() {
         return key.filter(Bytes::cut).isPresent()
                 || value.filter(Bytes::cut).isPresent()
@@ -75,7 +75,7 @@ record StoredRecord(
                         .anyMatch(header -> header.value().filter(Bytes::cut).isPresent());
     }
 
-    /** What it takes in memory, about. */
+    /** Estimates the heap size of the record. */
     int heldBytes() {
         int bytes =
                 200 + key.map(Bytes::size).orElse(0) + value.map(Bytes::size).orElse(0);

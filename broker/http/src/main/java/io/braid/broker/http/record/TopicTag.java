@@ -7,10 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the same name. The id follows the
- * offsets: {@code 0:17,3:5@Xc0VbAq3TlWb8yFhJ1n5Zg}. A position without an id is valid for any topic. Immutable.
+ * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the
+ * same name. The id follows the offsets: {@code 0:17,3:5@Xc0VbAq3TlWb8yFhJ1n5Zg}. A position without an id is valid for
+ * any topic. Immutable.
  *
- * @param topicId of the topic that currently has the name
+ * @param topicId the id of the topic that currently has the name
  * @param enabled whether responses include the id; false while the cluster may contain nodes that cannot parse it
  */
 record TopicTag(String topicId, boolean enabled) {

@@ -16,11 +16,11 @@ final class Turns {
         this.free = atATime;
     }
 
-    /** Begins the task when it is its turn, on this thread or on that which has ended another one. */
+    /** Runs a task when a slot is free, either on this thread or on the thread that completed the previous task. */
     <T> CompletableFuture<T> take(Principal user, Supplier<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable turn = () -> {
-            if (result.isDone()) { // whoever wanted it has given up
+            if (result.isDone()) { // the caller has canceled the task
                 next();
                 return;
             }

@@ -11,16 +11,19 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** How bytes are shown in JSON. What does not fit the wish is shown as text, and what is no text as {@code {"base64": "..."}}. */
+/**
+ * The JSON representation of a key or value. Bytes that do not fit the requested format fall back to a string, or to
+ * {@code {"base64": "..."}} if they are not text.
+ */
 enum ValueFormat {
-    /** JSON objects and arrays as such, and other text as text. */
+    /** Embeds JSON objects and arrays, and writes other text as a string. */
     AUTO,
     TEXT,
-    /** Any JSON as such. */
+    /** Embeds any JSON value. */
     JSON,
     BASE64;
 
-    /** Without a shared table of field names, which would retain the names in records. */
+    /** Parsers without a shared table of field names, which would retain the names found in records. */
     private static final JsonFactory PARSERS = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
@@ -36,7 +39,8 @@ enum ValueFormat {
         if (text.isEmpty()) {
             writeBinary(out, bytes.get().left());
         } else if (this != TEXT && !bytes.get().cut() && isJson(text.get())) {
-            out.writeRawValue(text.get().replace('\n', ' ').replace('\r', ' ')); // there are none within its strings
+            out.writeRawValue(
+                    text.get().replace('\n', ' ').replace('\r', ' ')); // JSON strings cannot contain raw line breaks
         } else {
             out.writeString(text.get());
         }
@@ -50,7 +54,7 @@ enum ValueFormat {
         out.writeEndObject();
     }
 
-    /** Empty for what people could not read. */
+    /** Decodes the bytes, or returns empty if they are not printable UTF-8. */
     static Optional<String> text(Bytes bytes) {
         ByteBuffer left = bytes.left().duplicate();
         if (bytes.cut()) {
@@ -66,7 +70,7 @@ enum ValueFormat {
         }
     }
 
-    /** Where the last character ends that is whole. */
+    /** Returns the end position of the last complete UTF-8 character. */
     private static int endOfCharacters(ByteBuffer bytes) {
         int end = bytes.limit();
         for (int back = 1; back <= 4 && end - back >= bytes.position(); back++) {

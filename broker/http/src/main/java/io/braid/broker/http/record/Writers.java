@@ -12,17 +12,18 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 
 /**
- * Identities of idempotent producers. With one a batch may be sent again when its leader is gone, since the next leader knows whether it has it. As many are
- * kept as there are requests at a time, so that partitions do not have to remember many. Thread-safe.
+ * A pool of idempotent producer ids. Idempotence makes it safe to resend a batch after a leader failure, because the
+ * new leader detects duplicates. The pool grows only to the number of concurrent requests, which limits the producer
+ * state in partitions. Thread-safe.
  */
 final class Writers {
     private static final int VERSION = 4;
-    /** Of partitions that one identity has written to; then it is replaced. */
+    /** A producer id is retired once it has written to this many partitions. */
     private static final int MAX_SEQUENCES = 1000;
 
     private record Place(Uuid topicId, int partition) {}
 
-    /** One identity. Used by one request at a time. */
+    /** A producer id and its sequence numbers. Used by one request at a time. */
     static final class Writer {
         final long id;
         final short epoch;
@@ -33,12 +34,12 @@ final class Writers {
             this.epoch = epoch;
         }
 
-        /** The sequence that the next record in a partition has. */
+        /** Returns the sequence number of the next record in a partition. */
         int next(Uuid topicId, int partition) {
             return next.getOrDefault(new Place(topicId, partition), 0);
         }
 
-        /** So many records were written. */
+        /** Advances the sequence number after records were written. */
         void advance(Uuid topicId, int partition, int records) {
             next.merge(new Place(topicId, partition), records, (before, more) -> (before + more) & Integer.MAX_VALUE);
         }
@@ -58,7 +59,10 @@ final class Writers {
         });
     }
 
-    /** Only after answers that say what was written: sequences must have no gaps. */
+    /**
+     * Returns a producer id to the pool. Call it only if the outcome of every write is known, because sequence numbers
+     * must have no gaps.
+     */
     void giveBack(Writer writer) {
         if (writer.next.size() < MAX_SEQUENCES) {
             free.add(writer);

@@ -1,8 +1,8 @@
 /**
- * Records over HTTP. {@link io.braid.broker.http.record.RecordRoutes} first.
+ * The REST routes for records. Start with {@link io.braid.broker.http.record.RecordRoutes}.
  *
- * <p>{@link io.braid.broker.http.record.RecordQuery} says what is wanted, {@link io.braid.broker.http.record.RecordSource} fetches it as a consumer does,
- * {@link io.braid.broker.http.record.RecordMerge} puts the partitions in the order of time, and {@link io.braid.broker.http.record.RecordJson} writes it down.
- * All but the source decide from what they are given.
+ * <p>{@link io.braid.broker.http.record.RecordQuery} describes a read, {@link io.braid.broker.http.record.RecordSource}
+ * fetches records as a consumer does, {@link io.braid.broker.http.record.RecordMerge} merges the partitions by
+ * timestamp, and {@link io.braid.broker.http.record.RecordJson} serializes the result. Only the source performs I/O.
  */
 package io.braid.broker.http.record;

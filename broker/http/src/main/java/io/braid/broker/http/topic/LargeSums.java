@@ -21,8 +21,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What very many partitions store together. That takes longer than a request may, so it is summed up in the background, one stretch of partitions after the other
- * with pauses between them, and only while somebody looks. The first who asks gets nothing yet. Thread-safe.
+ * Computes the stored totals of very many partitions. That takes longer than a request may last, so the totals are
+ * computed on demand in the background, one range of partitions at a time with pauses in between. The first request
+ * receives no total. Thread-safe.
  */
 final class LargeSums {
     private static final long FRESH_NS = TimeUnit.MINUTES.toNanos(2);
@@ -30,11 +31,12 @@ final class LargeSums {
     private static final int MAX_KEPT = 200;
 
     /**
-     * What is summed up.
+     * Identifies a total.
      *
-     * @param prefix of the names
-     * @param end before which it ends; {@link TopicPlace#START} for all
-     * @param topicId of a single topic, so that a later topic with the same name does not get its sum; zero for a prefix
+     * @param prefix the topic name prefix
+     * @param end the exclusive end of the range, or {@link TopicPlace#START} for no limit
+     * @param topicId the id of a single topic, so that a later topic with the same name does not inherit its total;
+     *     zero for a prefix
      * @param viewer the user and address whose permissions select the topics of a prefix; empty for a single topic
      */
     private record Subject(String prefix, TopicPlace from, TopicPlace end, Uuid topicId, String viewer) {}
@@ -42,8 +44,7 @@ final class LargeSums {
     private record Known(TopicSum sum, long atNs) {}
 
     private final Cluster cluster;
-    private final Map<Subject, Known> known =
-            new LinkedHashMap<>(16, 0.75f, true) { // guarded by this, and the next too
+    private final Map<Subject, Known> known = new LinkedHashMap<>(16, 0.75f, true) { // guarded by this, as is busy
                 private static final long serialVersionUID = 1L;
 
                 @Override
@@ -88,7 +89,7 @@ final class LargeSums {
         sum.ifPresent(found -> known.put(subject, new Known(found, System.nanoTime())));
     }
 
-    // ---- one stretch after the other
+    // ---- summing one range at a time
 
     private CompletableFuture<TopicSum> add(Client client, Subject subject, TopicPlace from, TopicSum before) {
         return page(client, cluster.nodeId(), subject, from, subject.end()).thenCompose(here -> {
@@ -108,7 +109,10 @@ final class LargeSums {
         });
     }
 
-    /** What the other brokers store of the same stretch; topics and partitions are counted here. */
+    /**
+     * Sums the records and bytes that the other brokers store in a range. Topics and partitions are counted by this
+     * broker only.
+     */
     private CompletableFuture<TopicSum> others(Client client, Subject subject, TopicPlace from, TopicPlace end) {
         ClusterImage image = cluster.image();
         List<CompletableFuture<TopicSumsResponse>> answers = new ArrayList<>();

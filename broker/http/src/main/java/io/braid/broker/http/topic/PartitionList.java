@@ -26,12 +26,12 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLog
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 
-/** Partitions of a topic in their order: all, or those that hold something. Used by one thread at a time. */
+/** Lists the partitions of a topic in order, optionally only those with records. Used by one thread at a time. */
 final class PartitionList {
     private static final int LOG_DIRS_VERSION = 4;
-    /** Partitions whose size is asked for at a time. */
+    /** The number of partitions whose sizes are queried in one request. */
     private static final int STRETCH = 20_000;
-    /** Partitions that a page looks at, though none may hold anything. */
+    /** The limit for partitions that one page scans, even if all of them are empty. */
     private static final int MAX_LOOKS = 200_000;
 
     private final Client client;
@@ -57,10 +57,10 @@ final class PartitionList {
         return list.look(0).thenCompose(done -> list.answer());
     }
 
-    /** Goes on until the page is full, or enough was looked at. */
-    private CompletableFuture<Void> look(int looks) {
+    /** Scans until the page is full or the scan limit is reached. */
+    private CompletableFuture<Void> look(int scanned) {
         int room = paging.limit() - sizes.size();
-        if (room <= 0 || looks >= MAX_LOOKS || next >= topic.partitionCount()) {
+        if (room <= 0 || scanned >= MAX_LOOKS || next >= topic.partitionCount()) {
             return CompletableFuture.completedFuture(null);
         }
         int from = next;
@@ -77,11 +77,11 @@ final class PartitionList {
                     sizes.put(partition, bytes);
                 }
             }
-            return look(looks + to - from);
+            return look(scanned + to - from);
         });
     }
 
-    /** The bytes of partitions with data; of a broker that does not tell, or may not tell this client, nothing is known. */
+    /** Returns the sizes of non-empty partitions. Brokers that do not respond or that deny the request are ignored. */
     private CompletableFuture<Map<Integer, Long>> stored(int from, int to) {
         Map<Integer, Long> found = new HashMap<>();
         if (topic.isView()) {
@@ -125,7 +125,7 @@ final class PartitionList {
                 .forEach(partition -> found.merge(partition.partitionIndex(), partition.partitionSize(), Math::max))));
     }
 
-    // ---- answering
+    // ---- response
 
     private CompletableFuture<Answer> answer() {
         Collection<Integer> shown = List.copyOf(sizes.keySet());
@@ -134,7 +134,7 @@ final class PartitionList {
                 .thenCombine(offsets(source, shown, RecordSource.LATEST), this::answer);
     }
 
-    /** Nothing where a leader does not answer. */
+    /** Looks up offsets, and returns none if a leader does not respond. */
     private static CompletableFuture<Map<Integer, Long>> offsets(
             RecordSource source, Collection<Integer> partitions, long timestamp) {
         return partitions.isEmpty()

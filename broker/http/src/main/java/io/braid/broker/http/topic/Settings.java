@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/** The settings of something, with where each comes from. Stateless. */
+/** Describes the configuration of a resource, including the source of each value. Stateless. */
 public final class Settings {
     private static final int VERSION = 4;
 
@@ -28,7 +28,7 @@ public final class Settings {
 
     private Settings() {}
 
-    /** All settings of a resource. Secrets have no value. */
+    /** Returns all configuration entries of a resource. Sensitive entries have no value. */
     public static CompletableFuture<List<DescribeConfigsResourceResult>> of(
             Client client, ConfigResource.Type type, String name) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData().setIncludeDocumentation(true);
@@ -45,7 +45,7 @@ public final class Settings {
         });
     }
 
-    /** Writes a member {@code settings}. */
+    /** Writes the {@code settings} field. */
     public static void write(JsonGenerator out, List<DescribeConfigsResourceResult> settings) throws IOException {
         out.writeArrayFieldStart("settings");
         for (DescribeConfigsResourceResult setting : settings) {

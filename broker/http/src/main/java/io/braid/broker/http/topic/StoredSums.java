@@ -16,17 +16,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a stretch of topics stores, put together from what each broker leads. Stateless. */
+/** Sums the records and bytes of a range of topics across the leaders of their partitions. Stateless. */
 final class StoredSums {
-    /** Brokers look at no more partitions for one answer. */
+    /** The limit for partitions that a broker scans for one response. */
     static final int MAX_PARTITIONS = 20_000;
 
     private StoredSums() {}
 
     /**
-     * A sum for each text that names have behind the prefix up to the first separator, from one place to another. Topics and partitions are not counted.
+     * Groups the topics in a range by the name component after the prefix, and sums each group. Topics and partitions
+     * are not counted.
      *
-     * @return nothing when there are too many partitions, or a broker does not tell
+     * @return an empty map if there are too many partitions or a broker does not respond
      */
     static CompletableFuture<Map<String, TopicSum>> byLevel(
             Client client, ClusterImage image, String prefix, String separator, TopicPlace from, TopicPlace end) {
@@ -59,7 +60,7 @@ final class StoredSums {
         return answer.error() == Errors.NONE && answer.next().isStart();
     }
 
-    /** The same for a single topic. */
+    /** Sums a single topic. */
     static CompletableFuture<Optional<TopicSum>> ofTopic(Client client, ClusterImage image, String name) {
         return byLevel(client, image, name, "", new TopicPlace(name, 0), new TopicPlace(name + '\0', 0))
                 .thenApply(sums -> Optional.ofNullable(sums.get(name)));

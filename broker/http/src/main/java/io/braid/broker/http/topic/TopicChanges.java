@@ -35,14 +35,14 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Makes, changes and deletes topics. Thread-safe. */
+/** Creates, alters and deletes topics. Thread-safe. */
 final class TopicChanges {
     private static final int CREATE_VERSION = 7;
     private static final int DELETE_VERSION = 6;
     private static final int PARTITIONS_VERSION = 3;
     private static final int CONFIGS_VERSION = 1;
     private static final int TIMEOUT_MS = 30_000;
-    /** The cluster decides. */
+    /** Selects the cluster's default. */
     private static final int USUAL = -1;
 
     private final Cluster cluster;
@@ -66,7 +66,7 @@ final class TopicChanges {
     private static CompletableFuture<Answer> create(Call call, ObjectNode body) {
         Call.expect(body, "name", "partitions", "replicationFactor", "settings", "viewOf");
         if (!body.path("name").isTextual()) {
-            throw Refusal.invalid("name must be a text");
+            throw Refusal.invalid("name must be a string");
         }
         CreatableTopic topic = new CreatableTopic()
                 .setName(body.get("name").textValue())
@@ -113,7 +113,7 @@ final class TopicChanges {
             return USUAL;
         }
         if (!number.isIntegralNumber() || !number.canConvertToInt() || number.intValue() < 1) {
-            throw Refusal.invalid(name + " must be a whole number from 1 on, not " + number);
+            throw Refusal.invalid(name + " must be a positive integer, not " + number);
         }
         return number.intValue();
     }
@@ -128,7 +128,7 @@ final class TopicChanges {
         }
         for (Map.Entry<String, JsonNode> setting : settings.properties()) {
             if (setting.getValue().isContainerNode()) {
-                throw Refusal.invalid("settings." + setting.getKey() + " must be a text or a number");
+                throw Refusal.invalid("settings." + setting.getKey() + " must be a string or a number");
             }
         }
         return settings.properties();
@@ -161,13 +161,13 @@ final class TopicChanges {
                 : CompletableFuture.completedFuture(List.of(id));
         return tags.thenAccept(current -> {
             if (!conditions.holdFor(current)) {
-                throw Refusal.preconditionFailed("the precondition is false for topic " + topic.name()
-                        + ", which matches " + String.join(" and ", current));
+                throw Refusal.preconditionFailed("precondition failed for topic " + topic.name() + ", which matches "
+                        + String.join(" and ", current));
             }
         });
     }
 
-    /** Partitions first: if there cannot be so many, nothing is changed. */
+    /** Adds partitions first, so that nothing changes if the partition count is rejected. */
     private static CompletableFuture<Answer> alter(Call call, TopicImage topic, ObjectNode body) {
         Call.expect(body, "partitions", "settings");
         int partitions = count(body, "partitions");
@@ -194,7 +194,7 @@ final class TopicChanges {
                         answer.results().forEach(result -> Refusal.check(result.errorCode(), result.errorMessage())));
     }
 
-    /** A null takes a setting away. */
+    /** Alters the configuration. A null value deletes the override. */
     private static CompletableFuture<Void> set(
             Call call, String topic, Iterable<Map.Entry<String, JsonNode>> settings) {
         AlterConfigsResource resource = new AlterConfigsResource()

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 
-/** Topics: to find, see, make, change and delete them. Thread-safe. */
+/** The routes that list, describe, create, alter and delete topics. Thread-safe. */
 public final class TopicRoutes {
     private final Cluster cluster;
     private final TopicList list;

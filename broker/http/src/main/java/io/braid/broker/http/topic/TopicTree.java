@@ -20,18 +20,19 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Topics as a tree: what their names have behind a prefix, up to the next separator. A page costs its levels, whatever lies below them; what is stored is summed
- * up at once where that is soon done, and else in the background.
+ * Lists topics as a tree, grouped by the name component between a prefix and the next separator. The cost of a page
+ * depends on its number of entries, not on the topics under them. Small totals are computed immediately and large ones
+ * in the background.
  */
 final class TopicTree {
-    /** Topics below the levels of a page whose partitions are counted one by one. */
+    /** The limit for topics per page whose partitions are counted individually. */
     private static final int MAX_COUNTED = 20_000;
 
     /**
-     * A level, or a topic at its end.
+     * A branch of the tree, or a single topic.
      *
-     * @param topics below; 1 for a topic
-     * @param partitions of these, -1 when there are too many to count
+     * @param topics the number of topics in the branch; 1 for a topic
+     * @param partitions their total partition count, or -1 if there are too many topics to count
      */
     private record Level(String text, boolean isTopic, int topics, long partitions) {}
 
@@ -76,7 +77,7 @@ final class TopicTree {
         return found >= 0 ? found : -found - 1;
     }
 
-    /** Empty when there is nothing that the caller may see. */
+    /** Returns empty if the caller may describe none of the topics. */
     private Optional<Level> level(
             Call call, ClusterImage image, List<String> names, String text, boolean isTopic, int room) {
         boolean seesAll = !isTopic
@@ -102,9 +103,12 @@ final class TopicTree {
         return topics == 0 ? Optional.empty() : Optional.of(new Level(text, isTopic, topics, partitions));
     }
 
-    // ---- what is stored
+    // ---- stored totals
 
-    /** By the text of a level; of those with very many partitions, and of what a broker does not tell, nothing. */
+    /**
+     * Returns the totals by level name. Levels are omitted if they have very many partitions or a broker does not
+     * respond.
+     */
     private static CompletableFuture<Map<String, TopicSum>> stored(
             Client client, ClusterImage image, String prefix, String separator, List<Level> levels) {
         Map<String, TopicSum> sums = new HashMap<>();
@@ -141,7 +145,7 @@ final class TopicTree {
                 .thenApply(done -> sums);
     }
 
-    /** Adds what is known of levels with very many partitions. */
+    /** Adds the cached totals of levels with very many partitions. */
     private Map<String, TopicSum> withLarge(Client client, List<Level> levels, Map<String, TopicSum> sums) {
         Map<String, TopicSum> all = new HashMap<>(sums);
         for (Level level : levels) {

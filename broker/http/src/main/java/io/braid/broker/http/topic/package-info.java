@@ -1,2 +1,5 @@
-/** Topics over HTTP: lists, levels of a tree, settings and partitions. {@link io.braid.broker.http.topic.TopicRoutes} first. */
+/**
+ * The REST routes for topics: lists, the topic tree, configuration and partitions. Start with
+ * {@link io.braid.broker.http.topic.TopicRoutes}.
+ */
 package io.braid.broker.http.topic;

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Paths, queries, names of hosts and users, as tables. */
+/** Table tests for routing, query parsing, cross-site checks and authentication. */
 class HttpRulesTest {
     private static final Route.Handler NONE = call -> new CompletableFuture<>();
 
@@ -55,7 +56,7 @@ class HttpRulesTest {
     // ---- queries
 
     @Test
-    void parametersAreReadAndOthersRefused() {
+    void queryParsesKnownParametersAndRejectsOthers() {
         Query query = Query.parse("a=1+2%2B&b&n=7", Set.of("a", "b", "n"));
         assertThat(query.text("a")).hasValue("1 2+");
         assertThat(query.flag("b")).isTrue();
@@ -65,15 +66,41 @@ class HttpRulesTest {
         assertThatThrownBy(() -> Query.parse("x=1", Set.of("a")))
                 .hasMessageContaining("x")
                 .hasMessageContaining("a");
-        assertThatThrownBy(() -> Query.parse("a=1&a=2", Set.of("a"))).hasMessageContaining("twice");
+        assertThatThrownBy(() -> Query.parse("a=1&a=2", Set.of("a"))).hasMessageContaining("more than once");
         assertThat(Query.time("1970-01-01T00:00:01Z")).isEqualTo(1000);
-        assertThat(Query.time("1970-01-01T01:00:01 01:00"))
-                .as("a + that was not escaped")
-                .isEqualTo(1000);
+        assertThat(Query.time("1970-01-01T01:00:01 01:00")).as("an unescaped +").isEqualTo(1000);
         assertThatThrownBy(() -> Query.time("yesterday")).hasMessageContaining("yesterday");
     }
 
-    // ---- other sites
+    @ParameterizedTest
+    @CsvSource({
+        "a=1;b=2,          1;b=2",
+        "a=1#2,            1#2",
+        "a==1=,            =1=",
+        "&&a=1&,           1",
+        "a=,               ''",
+        "%61=%F0%9F%8C%BB, 🌻",
+        "a=%EF%BF%BD,      \uFFFD",
+        "a=é%C3%A9,        éé",
+    })
+    void queryValueIsDecoded(String query, String value) {
+        assertThat(Query.parse(query, Set.of("a", "b")).text("a")).hasValue(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=%", "a=%1", "a=%1&b", "a=%zz", "a=%ff", "a=%C3", "%ff=1", "=", "=a", "b&=a=1", "?a=1"})
+    void malformedQueryIsRejected(String query) {
+        assertThatThrownBy(() -> Query.parse(query, Set.of("a", "b")))
+                .isInstanceOfSatisfying(
+                        Refusal.class, error -> assertThat(error.code()).isEqualTo("INVALID_REQUEST"));
+    }
+
+    @Test
+    void plusInAPathIsLiteral() {
+        assertThat(UrlDecoding.pathSegment("a+b%20c;d#e")).isEqualTo("a+b c;d#e");
+    }
+
+    // ---- cross-site requests
 
     @ParameterizedTest
     @CsvSource({
@@ -89,7 +116,7 @@ class HttpRulesTest {
         "127.0.0.1:9644,  null,                      false",
         "127.0.0.1.evil.example, ,                   false",
     })
-    void onlyPagesOfThisNodeMayUseIt(String host, String origin, boolean allowed) {
+    void crossOriginRequestsAreRejected(String host, String origin, boolean allowed) {
         SiteCheck sites = new SiteCheck(List.of("a.example"));
         Map<String, String> headers = origin == null ? Map.of("host", host) : Map.of("host", host, "origin", origin);
         if (allowed) {
@@ -110,7 +137,7 @@ class HttpRulesTest {
         "text/plain; application/json,      false",
         ",                                  false",
     })
-    void nothingIsWrittenButJson(String type, boolean allowed) {
+    void writesRequireTheJsonContentType(String type, boolean allowed) {
         Map<String, String> headers = type == null ? Map.of() : Map.of("content-type", type);
         SiteCheck sites = new SiteCheck(List.of());
         if (allowed) {
@@ -121,11 +148,11 @@ class HttpRulesTest {
         }
     }
 
-    // ---- users
+    // ---- authentication
 
     @ParameterizedTest
     @CsvSource({
-        // secured, open to others, from, by TLS, authorization, outcome
+        // secured, remotely reachable, client address, TLS, Authorization header, outcome
         "false, false, 127.0.0.1, false, ,                  ANONYMOUS",
         "false, false, 10.0.0.1,  false, ,                  403",
         "false, true,  10.0.0.1,  false, ,                  ANONYMOUS",
@@ -138,7 +165,7 @@ class HttpRulesTest {
         "true,  true,  10.0.0.1,  false, Basic YTpi,        403",
         "true,  true,  10.0.0.1,  true,  Basic YTpi,        a",
     })
-    void userIsWhoHasThePassword(
+    void authenticationDependsOnListenerSecurityAndCredentials(
             boolean secured, boolean open, String from, boolean encrypted, String given, String outcome) {
         HttpLogin login = new HttpLogin(
                 secured,

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How records are found, ordered and shown. */
+/** Tests how records are parsed, filtered, merged and formatted. */
 class RecordRulesTest {
 
     // ---- values
@@ -54,12 +54,12 @@ class RecordRulesTest {
                 "TEXT   | {\"a\": 1}       | \"{\\\"a\\\": 1}\"",
                 "BASE64 | hello            | {\"base64\":\"aGVsbG8=\"}",
             })
-    void valueIsShownAsItIsWanted(ValueFormat format, String value, String shown) {
+    void valueIsWrittenInTheRequestedFormat(ValueFormat format, String value, String shown) {
         assertThat(show(format, value.getBytes(StandardCharsets.UTF_8), 1000)).isEqualTo(shown);
     }
 
     @Test
-    void whatIsNoTextIsGivenAsBytesAndWhatIsLongIsCutBetweenCharacters() {
+    void binaryValuesUseBase64AndTruncationKeepsCharactersIntact() {
         assertThat(show(ValueFormat.AUTO, new byte[] {0, 1}, 10)).isEqualTo("{\"base64\":\"AAE=\"}");
         assertThat(show(ValueFormat.AUTO, new byte[] {(byte) 0xff}, 10)).isEqualTo("{\"base64\":\"/w==\"}");
         byte[] umlauts = "äöü€".getBytes(StandardCharsets.UTF_8);
@@ -67,7 +67,7 @@ class RecordRulesTest {
         assertThat(show(ValueFormat.AUTO, umlauts, 8)).isEqualTo("\"äöü\"");
         assertThat(show(ValueFormat.AUTO, umlauts, 9)).isEqualTo("\"äöü€\"");
         assertThat(show(ValueFormat.AUTO, "{\n\"a\":\r\n1}".getBytes(StandardCharsets.UTF_8), 99))
-                .as("on one line, as events need it")
+                .as("events require a single line")
                 .isEqualTo("{ \"a\":  1}");
     }
 
@@ -83,13 +83,13 @@ class RecordRulesTest {
     @CsvSource(
             delimiter = '|',
             value = {"0:17,3:5|0:17,3:5", "{\"0\":17, \"3\":5}|0:17,3:5", "2:0|2:0"})
-    void positionsAreReadAsTheyAreGivenOut(String given, String text) {
+    void positionsRoundTrip(String given, String text) {
         assertThat(Positions.isPositions(given)).isTrue();
         assertThat(Positions.text(Positions.parse(given))).isEqualTo(text);
     }
 
     @Test
-    void textThatIsNoPositionIsRefused() {
+    void malformedPositionsAreRejected() {
         for (String text : List.of("0", "a:1", "0:1,", "0:-1", "{0:1")) {
             assertThatThrownBy(() -> Positions.parse(text)).as(text).isInstanceOf(Refusal.class);
         }
@@ -98,7 +98,7 @@ class RecordRulesTest {
     // ---- transactions
 
     @Test
-    void recordsOfAbortedTransactionsAndControlRecordsAreNotShown() {
+    void abortedAndControlRecordsAreSkipped() {
         List<MemoryRecords> log = List.of(
                 transactional(0, 7, "aborted"),
                 transactional(1, 8, "committed"),
@@ -123,9 +123,9 @@ class RecordRulesTest {
         assertThat(next).isEqualTo(6);
     }
 
-    /** A few KiB that unpack to more than there may be room for. */
+    /** The batch has only a few KiB but decompresses to more than the limit. */
     @Test
-    void recordThatUnpacksToVeryMuchIsNamedAndNotRead() {
+    void recordThatDecompressesBeyondTheLimitBecomesAPlaceholder() {
         MemoryRecords log = MemoryRecords.withRecords(
                 5, Compression.gzip().build(), new SimpleRecord(9, null, new byte[Fetched.MAX_BYTES + 1]));
         List<String> shown = new ArrayList<>();
@@ -140,7 +140,7 @@ class RecordRulesTest {
     }
 
     @Test
-    void recordWithTooManyHeadersIsNamedAndNotRead() {
+    void recordWithTooManyHeadersBecomesAPlaceholder() {
         Header[] headers = new Header[RecordScan.MAX_HEADERS + 1];
         Arrays.fill(headers, new RecordHeader("", null));
         MemoryRecords log =
@@ -173,9 +173,9 @@ class RecordRulesTest {
                 offset, 0, 0, producer, (short) 0, new EndTransactionMarker(type, 0));
     }
 
-    // ---- the order of time
+    // ---- merging by timestamp
 
-    /** Whatever comes when, and wherever a page ends: each record is given out once, in the order of time. */
+    /** Each record is emitted exactly once and in timestamp order, regardless of fetch order and page boundaries. */
     @Test
     void partitionsAreMergedWithoutGapAcrossPages() {
         for (int seed = 0; seed < 200; seed++) {
@@ -222,10 +222,10 @@ class RecordRulesTest {
         }
     }
 
-    // ---- what is written
+    // ---- writing
 
     @Test
-    void writtenJsonKeepsItsNumbersAndNamesWhatIsWrong() {
+    void parserPreservesNumbersAndNamesInvalidFields() {
         NewRecord record = parse("{\"value\": {\"price\": 1.50, \"id\": 12345678901234567890}}")
                 .get(0);
         assertThat(StandardCharsets.UTF_8.decode(record.record().value()).toString())
