@@ -11,17 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The shard thread's side of a log's compaction: gives out views for scans, and takes what they made into the log. What a scan does
- * meanwhile, on a thread of its own, is {@link Compactor}'s. Owned by the shard thread.
+ * The shard thread's side of compaction: hands out views for scans and installs the scan results in the log.
+ * {@link Compactor} runs the scans on a background thread. Owned by the shard thread.
  *
- * <p>A view is given out once all that it shows is committed: what may be truncated is neither compacted nor ends data. A result is
- * taken in whatever state the log is by then; of one that is not taken, whole files count when the log is opened again.
+ * <p>A view is handed out only when all of its entries are committed, because an entry that may still be truncated must
+ * not be compacted or supersede other records. A result can be installed in any later state of the log. If it is never
+ * installed, its complete files take effect when the log is reopened.
  */
 final class CompactionHandover {
     private final Compactor scans;
     private final ReclaimSignal reclaim;
     private final LogState log;
-    /** Waits until all it shows is committed; null when no scan was asked for since the last one was given out. */
+    /**
+     * The view that waits for its entries to be committed, or null if no scan has been requested since the last one was
+     * handed out.
+     */
     private CompactionView waiting;
 
     CompactionHandover(Compactor scans, ReclaimSignal reclaim, LogState log) {
@@ -34,18 +38,18 @@ final class CompactionHandover {
         return scans;
     }
 
-    /** Begins after recovery, or again after {@link #stop}. */
+    /** Starts after recovery, or restarts after {@link #stop}. */
     void start() {
         scans.start();
     }
 
-    /** Ends the scan that is running, and waits for it; what was given out or waits is void. */
+    /** Cancels the running scan and waits for it to end. Invalidates pending scans and views. */
     void stop() {
         scans.stop();
         waiting = null;
     }
 
-    /** As {@link SharedLog#compactionScan}. */
+    /** See {@link SharedLog#compactionScan}. */
     Optional<CompactionScan> scan() {
         long committedLsn = log.committedLsn();
         if (committedLsn == Long.MAX_VALUE || !scans.isFree()) {
@@ -62,7 +66,7 @@ final class CompactionHandover {
         return Optional.of(scan);
     }
 
-    /** As {@link SharedLog#onCompacted}. */
+    /** See {@link SharedLog#onCompacted}. */
     void take(CompactionResult.Install install) {
         if (install.log != scans) {
             return;
@@ -86,7 +90,7 @@ final class CompactionHandover {
         }
     }
 
-    /** Takes the segments that were made since; a scan may be under way. */
+    /** Installs the segments written since the last call. A scan may be running. */
     void takeSegments() {
         List<Compactor.Made> made = scans.takeMade();
         if (!made.isEmpty()) {

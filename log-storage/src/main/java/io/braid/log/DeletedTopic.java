@@ -6,13 +6,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The rows of a topic before its deletion: what they hold, one field after the other. Owned by the shard thread. */
+/**
+ * The table rows of a topic before its deletion, flattened into an array so that a truncation can restore them. Owned
+ * by the shard thread.
+ */
 final class DeletedTopic {
     private final long idMsb;
     private final long idLsb;
     private long[] fields = new long[64];
     private int size;
-    /** By partition; of those that have any. */
+    /** Transaction state by partition, for the partitions that have any. */
     private final Map<Integer, TransactionTable.Aside> transactions = new HashMap<>();
 
     private DeletedTopic(long idMsb, long idLsb) {
@@ -45,7 +48,7 @@ final class DeletedTopic {
         });
     }
 
-    /** Two numbers in one field. */
+    /** Packs two ints into one long. */
     static long pack(int high, int low) {
         return ((long) high << 32) | Integer.toUnsignedLong(low);
     }

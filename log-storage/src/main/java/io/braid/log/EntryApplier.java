@@ -13,8 +13,8 @@ import io.braid.log.write.SegmentWriter;
 import java.nio.ByteBuffer;
 
 /**
- * Applies what was just appended to the tables and to the index of the active segment, entry by entry, and can take back what is
- * not committed. Owned by the shard thread, except where a method says "any thread".
+ * Applies newly appended entries to the tables and to the active segment's index, and can undo uncommitted entries.
+ * Owned by the shard thread unless a method says "any thread".
  */
 final class EntryApplier {
     private final ReclaimSignal reclaim;
@@ -28,7 +28,7 @@ final class EntryApplier {
         this.reclaim = reclaim;
     }
 
-    /** Begins after recovery. */
+    /** Starts after recovery. */
     void start(LogTables recovered, long lsn) {
         tables = recovered;
         nextLsn = lsn;
@@ -39,17 +39,16 @@ final class EntryApplier {
         return tables;
     }
 
-    /** LSN of the next entry. */
     long nextLsn() {
         return nextLsn;
     }
 
-    /** Goes on at another LSN; for a truncation that the log is replayed after. */
+    /** Resets the next LSN, for a truncation that is followed by a replay of the log. */
     void nextLsn(long lsn) {
         nextLsn = lsn;
     }
 
-    /** Entries below are never taken back. Any thread. */
+    /** Returns the LSN below which entries are never undone. Any thread. */
     long commitLsn() {
         return commitLsn;
     }
@@ -60,7 +59,7 @@ final class EntryApplier {
         tables.transactions.onCommitted(tables.partitions, lsn);
     }
 
-    /** Applies entries whose first one's header is at {@code position} of the segment. */
+    /** Applies the entries. The first entry's header is at {@code position} in the segment. */
     void apply(EntryBatch entries, Segment active, long position) {
         if (entries.type(0) == EntryType.TRUNCATION) {
             return;
@@ -85,7 +84,10 @@ final class EntryApplier {
         }
     }
 
-    /** As {@link #apply(EntryBatch, Segment, long)}, for a document of a run; tells of each entry. */
+    /**
+     * Like {@link #apply(EntryBatch, Segment, long)}, for one document of a replicated run. Notifies the listener of
+     * each entry.
+     */
     void apply(ReplicatedRun run, int document, Segment active, long position, AppliedEntries listener) {
         active.rows().mark(nextLsn, position - SegmentWriter.FRAME_BYTES);
         ByteBuffer bytes = run.bytes();
@@ -125,7 +127,7 @@ final class EntryApplier {
         }
     }
 
-    /** Goes on behind an entry. */
+    /** Advances past the entry that was just applied. */
     private void onApplied(long next) {
         if (nextLsn >= commitLsn) {
             undo.onApplied(next);
@@ -133,7 +135,7 @@ final class EntryApplier {
         nextLsn = next;
     }
 
-    /** @param endBefore where the entry before this one ends in the segment */
+    /** @param endBefore the end position of the previous entry in the segment */
     private void applyBatch(Segment active, long endBefore, int row, ByteBuffer buffer, int batch, long position) {
         boolean uncommitted = nextLsn >= commitLsn;
         if (uncommitted) {
@@ -163,12 +165,15 @@ final class EntryApplier {
         }
     }
 
-    /** Whether {@link #undo} can take back the entries from {@code lsn} on. */
+    /** Returns whether {@link #undo} can revert the entries starting at {@code lsn}. */
     boolean canUndo(long lsn) {
         return undo.reaches(lsn);
     }
 
-    /** Takes back the entries from {@code lsn} on, all of which are in the active segment, and ends that before them. */
+    /**
+     * Reverts the entries starting at {@code lsn}, which must all be in the active segment, and moves the segment's end
+     * back before them.
+     */
     void undo(long lsn, Segment active) {
         active.endsAt(lsn, undo.undo(lsn, tables));
         active.rows().cutMarks(lsn);

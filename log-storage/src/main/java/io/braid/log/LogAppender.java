@@ -16,10 +16,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Appends to the end of a log: makes room, writes the entries as documents, and applies them to the tables and the index. Owned by
- * the shard thread. Sizes are in bytes, headers of entries included; times are wall-clock milliseconds.
+ * Appends to a log: rolls the segment if needed, writes the entries as Chronicle documents, and applies them to the
+ * tables and the index. Owned by the shard thread. Sizes are in bytes and include entry headers; times are wall-clock
+ * milliseconds.
  *
- * <p>When an append returns, the tables, the views and the segment's end agree with the file; when a write fails, the log has failed.
+ * <p>When an append returns, the tables, the views and the segment's end position match the file. A failed write fails
+ * the log.
  */
 final class LogAppender {
     private final LogContext context;
@@ -29,7 +31,9 @@ final class LogAppender {
     private final EntryApplier applier;
     private final LogViews views;
     private final ReplicatedRun replicated = new ReplicatedRun();
-    /** Whether entries count their records, whatever those before did; once they do, all that follow do. */
+    /**
+     * Whether to assign one LSN per record even if earlier entries did not. Once one entry does, all later entries do.
+     */
     private boolean counts;
 
     LogAppender(
@@ -47,12 +51,12 @@ final class LogAppender {
         this.views = views;
     }
 
-    /** As {@link SharedLog#countRecords}. */
+    /** See {@link SharedLog#countRecords}. */
     void countRecords() {
         counts = true;
     }
 
-    /** As {@link SharedLog#append}. */
+    /** See {@link SharedLog#append}. */
     long append(EntryBatch entries, long nowMs) throws IOException {
         lifecycle.checkOpen();
         if (entries.size() == 0) {
@@ -75,7 +79,7 @@ final class LogAppender {
         }
     }
 
-    /** As {@link SharedLog#appendReplicated(ByteBuffer, long, AppliedEntries)}. */
+    /** See {@link SharedLog#appendReplicated(ByteBuffer, long, AppliedEntries)}. */
     long appendReplicated(ByteBuffer run, long nowMs, AppliedEntries listener) throws IOException {
         lifecycle.checkOpen();
         LogTables tables = applier.tables();
@@ -105,10 +109,10 @@ final class LogAppender {
         onWritten(at, replicated.documentBytes(document));
     }
 
-    /** Begins a new segment where the active one has no room for an append. */
+    /** Starts a new segment if the active segment has no room for the append. */
     private void makeRoom(int batches, long bytes, long nowMs) throws IOException {
         if (batches > 0 && !context.directory().writable()) {
-            throw new LogFullException("log directory " + context.directory().path() + " is short of space");
+            throw new LogFullException("log directory " + context.directory().path() + " is low on disk space");
         }
         if (tail.mustRoll(batches, bytes, nowMs)) {
             begin(prepare(bytes, batches == 0, nowMs), nowMs);
@@ -125,7 +129,7 @@ final class LogAppender {
         }
     }
 
-    /** Goes on in the next segment, from the next LSN on. */
+    /** Switches to the next segment, which starts at the next LSN. */
     void begin(LogEnd.NextSegment next, long nowMs) throws IOException {
         try {
             tail.begin(next, applier.nextLsn(), nowMs);
@@ -135,7 +139,7 @@ final class LogAppender {
         views.forget();
     }
 
-    /** Writes entries to the active segment, which has room for them, as one document. */
+    /** Writes the entries to the active segment as one document. The segment must have room for them. */
     void write(EntryBatch entries) throws IOException {
         long at;
         try {
@@ -157,7 +161,7 @@ final class LogAppender {
         flusher.onAppended(nextLsn, LogPosition.of(active.ordinal(), active.endPosition()), bytes);
     }
 
-    /** Rolls the active segment; the next append begins a new one. */
+    /** Rolls the active segment. The next append starts a new one. */
     void rollActive() {
         tail.retire();
         views.forget();

@@ -37,7 +37,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 
-/** One of {@code log.dirs}: locked against other processes, with the shared logs of its shards. Thread-safe. */
+/**
+ * One directory of {@code log.dirs}, holding the shared logs of its shards and locked against other processes.
+ * Thread-safe.
+ */
 public final class LogDirectory implements AutoCloseable {
     private static final int VERSION = 1;
     private static final String LOCK_FILE = ".lock";
@@ -69,10 +72,10 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens or creates a directory.
+     * Opens or creates a log directory.
      *
-     * @throws LogDirectoryException it is in use by another process, cannot be written, is full, or is of an unknown
-     *     version; the message is one line
+     * @throws LogDirectoryException if the directory is in use by another process, not writable, full, or has an
+     *     unknown format version; the message is a single line
      */
     public static LogDirectory open(Path dir, LogConfig config, LogListener events) throws LogDirectoryException {
         FileChannel lock = null;
@@ -103,7 +106,7 @@ public final class LogDirectory implements AutoCloseable {
         try {
             lock = channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            // Held by this process: as much in use as by another one.
+            // This process holds the lock, so the directory is in use all the same.
         }
         if (lock == null) {
             channel.close();
@@ -126,16 +129,16 @@ public final class LogDirectory implements AutoCloseable {
                 read.map(properties -> properties.getProperty("directory.id")).orElse(null);
         if (version == null || id == null) {
             throw new LogDirectoryException(
-                    file + " is damaged: restore it, or remove it to give the directory a new id");
+                    file + " is corrupt; restore it, or remove it to assign the directory a new id");
         }
         if (!version.equals(String.valueOf(VERSION))) {
             throw new LogDirectoryException(
-                    "log directory " + dir + " has format version " + version + ", this node knows " + VERSION);
+                    "log directory " + dir + " has format version " + version + ", but this node supports only version " + VERSION);
         }
         try {
             return Uuid.fromString(id);
         } catch (IllegalArgumentException e) {
-            throw new LogDirectoryException(file + " is damaged: no directory id is \"" + id + "\"", e);
+            throw new LogDirectoryException(file + " is corrupt: invalid directory id \"" + id + "\"", e);
         }
     }
 
@@ -144,16 +147,16 @@ public final class LogDirectory implements AutoCloseable {
             try {
                 channel.close();
             } catch (IOException e) {
-                // The open has failed for another reason, which is what gets reported.
+                // The caller reports the original failure instead.
             }
         }
     }
 
     /**
-     * Opens a shard's log and recovers it. No file is made before its first append. Several may be opened in parallel on
-     * different threads; the thread that opens one may hand it over to its owner.
+     * Opens and recovers a shard's log. No file is created before the first append. Different shards may be opened
+     * concurrently, and the opening thread may hand the log over to its owner.
      *
-     * @throws IllegalStateException when the shard is open already
+     * @throws IllegalStateException if the shard is already open
      */
     public SharedLog open(int shardId) throws IOException {
         checkNotOpen(shardId);
@@ -169,10 +172,11 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Begins to copy a snapshot of another replica's log, or goes on with it: files that an earlier install has completed and that
-     * the manifest names with the same length and CRC are taken over. Reads those files: blocks. One at a time a shard.
+     * Starts or resumes installing a snapshot of another replica's log. Files completed by an earlier install are
+     * reused if the manifest lists them with the same length and CRC; the call blocks while it reads them. Only one
+     * install per shard may run at a time.
      *
-     * @throws LogFullException there is no space for the copy beside the shard's log
+     * @throws LogFullException if there is no space for the copy alongside the shard's log
      */
     public SnapshotInstall install(int shardId, SnapshotManifest manifest) throws IOException {
         return install(shardId, manifest, FileStep.NONE);
@@ -188,21 +192,24 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Removes all that there is of a shard for good: the broker is no replica of it any more. Its log is closed. Blocks.
+     * Permanently deletes all files of a shard that this broker no longer replicates. The log must be closed. Blocks.
      *
-     * @throws IllegalStateException the shard is open
+     * @throws IllegalStateException if the shard is open
      */
     public void drop(int shardId) throws IOException {
         checkNotOpen(shardId);
         new SnapshotSwitch(path.resolve("shards"), shardId).drop(FileStep.NONE);
     }
 
-    /** Other settings from now on. What the directory has been opened with stays: free space, memory, rewriting. Any thread. */
+    /**
+     * Changes the configuration. The free space, memory and rewrite settings keep the values that the directory was
+     * opened with. Any thread.
+     */
     public void reconfigure(UnaryOperator<LogConfig> change) {
         state.reconfigure(change);
     }
 
-    /** Other limits than those of the configuration, from now on: see {@link RewriteConfig}. Any thread. */
+    /** Overrides the configured rewrite limits; see {@link RewriteConfig}. Any thread. */
     public void limitRewriting(int logsAtOnce, long bytesPerSecond) {
         mergeBudget.limit(logsAtOnce, bytesPerSecond);
     }
@@ -218,12 +225,12 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Does what the first append of a process does, in files of no shard that are removed afterwards: what Chronicle loads for it takes
-     * more than 0.1 s, which no producer should wait for. Blocks; not twice at a time.
+     * Warms up the append path in temporary files. Chronicle needs more than 0.1 s to load its classes on the first
+     * append of a process, and no producer should wait for that. Blocks; must not be called concurrently.
      */
     public void rehearseAppend() throws IOException {
         LogFiles files = new LogFiles(path.resolve(REHEARSAL_DIRECTORY));
-        files.removeQueues(); // of a process that was killed
+        files.removeQueues(); // left over from a killed process
         Path queue = Files.createDirectories(files.queue(0));
         long bytes = SegmentWriter.HEAD_BYTES + SegmentWriter.TAIL_BYTES;
         try {
@@ -237,7 +244,7 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** Shards that have files here, ascending. */
+    /** Returns the ids of the shards that have files in this directory, in ascending order. */
     public List<Integer> shardsOnDisk() throws IOException {
         List<Integer> shards = new ArrayList<>();
         try (DirectoryStream<Path> children = Files.newDirectoryStream(path.resolve("shards"))) {
@@ -256,38 +263,44 @@ public final class LogDirectory implements AutoCloseable {
         return path;
     }
 
-    /** What {@link #note} kept under a name. */
+    /** Returns the note stored under the name, if any. */
     public Optional<String> note(String name) throws IOException {
         Path file = path.resolve(name);
         return Files.exists(file) ? Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1)) : Optional.empty();
     }
 
-    /** Keeps a small text of the owner's in the directory, in ISO 8859-1; durable on return, whole or not there at all after a crash. */
+    /**
+     * Stores a short ISO 8859-1 string in the directory on behalf of the caller. The write is atomic and is durable
+     * when this method returns.
+     */
     public void note(String name, String text) throws IOException {
         DurableFiles.writeAtomically(path.resolve(name), text);
     }
 
-    /** False while space is short or after the directory has failed. Any thread, cheap. */
+    /** Returns false while disk space is low or after the directory has failed. Cheap; any thread. */
     public boolean writable() {
         return state.writable();
     }
 
-    /** Whether an I/O error has made the directory unusable until the node is restarted. */
+    /** Returns whether an I/O error has made the directory unusable until the node restarts. */
     public boolean failed() {
         return state.failed();
     }
 
-    /** Looks at the free space. Call it about every second from a background thread; a few microseconds. */
+    /**
+     * Checks the free disk space, which takes a few microseconds. Call this about once per second from a background
+     * thread.
+     */
     public void pollSpace() {
         state.pollSpace();
     }
 
-    /** Identifies the directory for good; made when it was first opened. */
+    /** Returns the permanent id that was generated when the directory was first opened. */
     public Uuid directoryId() {
         return directoryId;
     }
 
-    /** Whether the last process closed the directory cleanly. */
+    /** Returns whether the previous process closed the directory cleanly. */
     public boolean cleanStart() {
         return cleanStart;
     }
@@ -298,8 +311,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Leaves the clean-shutdown marker, if all logs have been closed cleanly, and unlocks. Close the logs before, on their
-     * owners' threads. After a crash there is none until every log has been recovered.
+     * Writes the clean-shutdown marker if all logs were closed cleanly, and releases the lock. Close the logs first, on
+     * their owner threads. After a crash, no marker is written until every log has been recovered.
      */
     @Override
     public void close() throws IOException {

@@ -1,6 +1,6 @@
 package io.braid.log;
 
-/** A log directory cannot be used; the message is one clear line for the operator. */
+/** Thrown when a log directory cannot be used. The message is a single line meant for the operator. */
 public class LogDirectoryException extends Exception {
     private static final long serialVersionUID = 1L;
 

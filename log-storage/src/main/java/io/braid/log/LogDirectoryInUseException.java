@@ -2,7 +2,7 @@ package io.braid.log;
 
 import java.nio.file.Path;
 
-/** Another process, or another part of this one, has the log directory open. */
+/** Thrown when the log directory is already open in this or another process. */
 public final class LogDirectoryInUseException extends LogDirectoryException {
     private static final long serialVersionUID = 1L;
 

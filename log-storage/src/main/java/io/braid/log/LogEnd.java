@@ -23,12 +23,12 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
-/** The end of a log: the segment that is written to, and how the next one begins. Owned by the shard thread. */
+/** The tail of a log: manages the active segment and rolls to the next one. Owned by the shard thread. */
 final class LogEnd {
-    /** Room in a segment that is made when there is no space for one of the usual size. */
+    /** The capacity of the fallback segment used when the disk has no space for a normal one. */
     private static final long SMALL_SEGMENT_BYTES = 64 << 10;
 
-    /** However short retention is, segments do not get younger than this. */
+    /** The minimum age at which a segment rolls, however short the retention is. */
     private static final long MIN_ROLL_MS = 10_000;
 
     private final LogContext context;
@@ -45,10 +45,10 @@ final class LogEnd {
     private long segmentBytes;
     private long allocatedBytes;
 
-    /** Set by whoever scans for retention. */
+    /** Set by the retention scan. */
     private volatile RollCap rollCap = new RollCap(-1, Long.MAX_VALUE);
 
-    /** The smallest retention of what is in a segment. */
+    /** The shortest retention time of any data in a segment. */
     private record RollCap(int ordinal, long ms) {}
 
     /** A segment whose file is ready. */
@@ -61,7 +61,7 @@ final class LogEnd {
         this.segmentBytes = context.config().segmentBytesMin();
     }
 
-    /** Begins after recovery: no segment is written to. */
+    /** Starts after recovery, without an active segment. */
     void start(SegmentSet recovered, LogTables recoveredTables, int ordinal, int tag) {
         segments = recovered;
         tables = recoveredTables;
@@ -69,7 +69,7 @@ final class LogEnd {
         logTag = tag;
     }
 
-    /** The segment that is written to; null when there is none. */
+    /** Returns the active segment, or null if there is none. */
     Segment active() {
         return active;
     }
@@ -86,12 +86,12 @@ final class LogEnd {
         return logTag;
     }
 
-    /** The log's segments, the active one included. */
+    /** Returns the log's segments, including the active segment. */
     SegmentSet segments() {
         return segments;
     }
 
-    /** Ordinal of the first segment that is not sealed; of the next one when all are. */
+    /** Returns the ordinal of the first unsealed segment, or of the next segment if all are sealed. */
     int firstUnsealed() {
         for (Segment segment : segments.all()) {
             if (!segment.isSealed()) {
@@ -101,14 +101,14 @@ final class LogEnd {
         return nextOrdinal;
     }
 
-    /** Where recovery would have to go on after everything appended so far, which ends before {@code nextLsn}. */
+    /** Returns the position at which recovery would resume after all entries below {@code nextLsn}. */
     Checkpoint.Position position(long nextLsn) {
         return active == null
                 ? new Checkpoint.Position(nextLsn, firstUnsealed(), nextOrdinal, 0)
                 : new Checkpoint.Position(nextLsn, firstUnsealed(), active.ordinal(), active.endPosition());
     }
 
-    /** Whether an append of so much has to begin a new segment. */
+    /** Returns whether an append of this size must start a new segment. */
     boolean mustRoll(int batches, long bytes, long nowMs) {
         if (active == null) {
             return true;
@@ -118,7 +118,7 @@ final class LogEnd {
         return full || (rows > 0 && rows + batches > ActiveIndex.MAX_ROWS) || isOld(nowMs);
     }
 
-    /** Whether the oldest entry of the active segment is too old for more to be added. */
+    /** Returns whether the active segment's oldest entry has reached the roll age. */
     boolean isOld(long nowMs) {
         return active != null && active.endLsn() > active.firstLsn() && nowMs - active.firstAppendMs() >= rollMs();
     }
@@ -130,20 +130,21 @@ final class LogEnd {
     }
 
     /**
-     * Says how long the shortest-lived data in a segment is kept: as long as its file is written to it cannot go. Any thread.
+     * Limits a segment's roll age to the shortest retention time of its data, because an active segment cannot be
+     * deleted. Any thread.
      *
-     * @param ordinal of the segment that was written to when it was looked at
+     * @param ordinal the segment that was active when the scan started
      */
     void capRoll(int ordinal, long retentionMs) {
         rollCap = new RollCap(ordinal, retentionMs);
     }
 
     /**
-     * Makes the file of the next segment, or takes the one made ahead.
+     * Creates the next segment's file, or uses the preallocated one.
      *
-     * @param bytes there must be room for
-     * @param freesSpace what is going to be appended lets data be deleted: it may use the reserved space
-     * @throws LogFullException there is no space; nothing has changed
+     * @param bytes the size of the append that the segment must hold
+     * @param freesSpace whether the append allows data to be deleted, and may therefore use the reserved space
+     * @throws LogFullException if there is no space; the log is unchanged
      */
     NextSegment prepare(long bytes, boolean freesSpace, long nowMs) throws IOException {
         long wanted = Math.max(active == null ? segmentBytes : grownSegmentBytes(nowMs), roomFor(bytes));
@@ -192,7 +193,7 @@ final class LogEnd {
         return Math.min(config.segmentBytesMax(), segmentBytes * 2);
     }
 
-    /** Goes on in the prepared file. The old segment stays indexed in memory until it is sealed. */
+    /** Switches to the prepared file. The previous segment stays indexed in memory until it is sealed. */
     void begin(NextSegment next, long nextLsn, long nowMs) throws IOException {
         rollActive();
         boolean newQueue = writer == null;
@@ -212,7 +213,7 @@ final class LogEnd {
         allocatedBytes = next.allocatedBytes();
     }
 
-    /** Freezes the active segment and leaves it to maintenance to seal. */
+    /** Freezes the active segment. Background maintenance seals it later. */
     private void rollActive() {
         if (active == null) {
             return;
@@ -223,7 +224,7 @@ final class LogEnd {
         active = null;
     }
 
-    /** Gives up Chronicle's files until the next segment begins. */
+    /** Releases Chronicle's files until the next segment starts. */
     void retire() {
         if (writer != null) {
             writer.close();
@@ -233,7 +234,7 @@ final class LogEnd {
         }
     }
 
-    /** The file that the next segment is going to need, once it is time to make it. */
+    /** Returns the file that the next segment will need, once it is time to preallocate it. */
     Optional<SegmentPreallocator.NextFile> nextFile() {
         boolean due = active != null && active.endPosition() > allocatedBytes / 2;
         long bytes = Math.min(context.config().segmentBytesMax(), segmentBytes * 2);

@@ -3,7 +3,7 @@ package io.braid.log;
 import io.braid.log.files.LogContext;
 import java.io.IOException;
 
-/** Whether a log is open, has failed, or is closed; it never opens again. Owned by the shard thread. */
+/** Tracks whether a log is open, failed or closed. A log never reopens. Owned by the shard thread. */
 final class LogLifecycle {
     private final LogContext context;
     private boolean closed;
@@ -13,7 +13,7 @@ final class LogLifecycle {
         this.context = context;
     }
 
-    /** Neither failed nor closed. */
+    /** Returns whether the log has neither failed nor been closed. */
     boolean isOpen() {
         return !closed && failure == null;
     }
@@ -22,7 +22,7 @@ final class LogLifecycle {
         return failure != null;
     }
 
-    /** @throws IOException the log failed before, or is closed */
+    /** @throws IOException if the log has failed or is closed */
     void checkOpen() throws IOException {
         if (failure != null) {
             throw new IOException("the log of shard " + context.shard() + " failed: " + failure.getMessage(), failure);
@@ -32,7 +32,7 @@ final class LogLifecycle {
         }
     }
 
-    /** Makes the log unusable and tells the directory; the exception is for the caller to throw. */
+    /** Marks the log as failed, notifies the directory, and returns the exception for the caller to throw. */
     IOException fail(Throwable cause) {
         failure = cause instanceof IOException io
                 ? io
@@ -41,7 +41,7 @@ final class LogLifecycle {
         return failure;
     }
 
-    /** False when it was closed before. */
+    /** Returns false if the log was already closed. */
     boolean close() {
         boolean first = !closed;
         closed = true;

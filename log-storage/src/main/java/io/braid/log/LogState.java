@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An open log as the background work of it sees it when the shard thread asks what is due. Owned by the shard thread, but for {@link
- * #committedLsn}.
+ * The state of an open log that the shard thread consults to schedule background work. Owned by the shard thread,
+ * except for {@link #committedLsn}.
  */
 final class LogState implements MergeableLog {
     private final LogEnd tail;
@@ -73,7 +73,7 @@ final class LogState implements MergeableLog {
         return views.index();
     }
 
-    /** All that a checkpoint holds, as of now. */
+    /** Returns a snapshot of everything that a checkpoint contains. */
     Checkpoint.Snapshot checkpoint() {
         LogTables tables = tables();
         return Checkpoint.copyOf(tail.position(nextLsn()), tables);

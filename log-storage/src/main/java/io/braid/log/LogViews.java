@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Immutable views of a log for other threads. Those of the index and of the entries are made on demand and reused until
- * the log changes: whatever changes it calls {@link #forget}. Owned by the shard thread.
+ * Creates immutable views of a log for other threads. The index and entry views are created on demand and cached; every
+ * change to the log must call {@link #forget}. Owned by the shard thread.
  */
 final class LogViews {
     private final LogEnd tail;
@@ -33,14 +33,14 @@ final class LogViews {
         this.applier = applier;
     }
 
-    /** The log has changed. */
+    /** Invalidates the cached views after a change to the log. */
     void forget() {
         index = null;
         entries = null;
         producers = null;
     }
 
-    /** All entries as of now. */
+    /** Returns a view of all current entries. */
     EntryView entries() {
         if (entries == null) {
             entries = new EntryView(
@@ -53,7 +53,7 @@ final class LogViews {
         return entries;
     }
 
-    /** Where the batches of all partitions are, as of now. */
+    /** Returns a snapshot of the batch locations of all partitions. */
     IndexSnapshot index() {
         if (index == null) {
             List<ActiveIndexView> views = new ArrayList<>();
@@ -97,7 +97,7 @@ final class LogViews {
                 applier.tables().transactions.openIn(row));
     }
 
-    /** The log as of now, with its tables. */
+    /** Returns a view of the log and its tables for compaction. */
     CompactionView compaction() {
         SegmentSet segments = tail.segments();
         LogTables tables = applier.tables();

@@ -38,17 +38,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The background work of a log, in lanes with at most one piece out each: the next file, forcing, merging, and housekeeping (sealing in order,
- * checkpoints, deletion); and the pages ahead of the writer, which are quick. The shard thread asks for what is due and picks up results;
- * pieces run on background threads and touch only what is immutable or thread-safe.
+ * Schedules a log's background work in lanes, each with at most one task in flight: preallocating the next file,
+ * flushing, merging, housekeeping (sealing in order, checkpoints, deletion), and the short task of preparing pages
+ * ahead of the writer. The shard thread polls for due tasks and collects their results. Tasks run on background threads
+ * and use only immutable or thread-safe state.
  */
 final class MaintenanceLanes {
-    /** A checkpoint is worth writing when the log has grown by so many times its size. */
+    /** A checkpoint is written when the log has grown by this multiple of the checkpoint size. */
     private static final int CHECKPOINT_RATIO = 8;
 
     private static final int CHECKPOINTS_KEPT = 2;
 
-    /** It is also worth it when it lets so many times its size be freed. */
+    /** A checkpoint is also written when it allows this multiple of its size to be freed. */
     private static final int SPACE_RATIO = 2;
 
     private final int shard;
@@ -68,7 +69,7 @@ final class MaintenanceLanes {
     private final Queue<List<Segment>> dead = new ConcurrentLinkedQueue<>();
 
     private volatile boolean stopped;
-    /** Pieces handed out before the last {@link #stop} do nothing any more. */
+    /** Incremented by {@link #stop}, which cancels the tasks handed out earlier. */
     private final AtomicInteger round = new AtomicInteger();
 
     private volatile boolean forcing;
@@ -79,14 +80,20 @@ final class MaintenanceLanes {
     private volatile long oldestCheckpointLsn;
 
     // Shard thread only.
-    /** Appended bytes that the newest checkpoint covers, as the flusher counts them; negative by what was replayed after it. */
+    /**
+     * The flusher's count of appended bytes at the newest checkpoint. After recovery it is negative by the bytes
+     * replayed since that checkpoint.
+     */
     private long checkpointedBytes;
 
     private long unflushedSinceMs = -1;
-    /** The count of {@link #reclaim} at the last search for dead segments, -1 for none. */
+    /** The value of {@link #reclaim} at the last search for dead segments, or -1 if there was none. */
     private long reclaimSeen = -1;
 
-    /** Waits until what killed the data, and a checkpoint to start from without it, cannot be truncated any more. */
+    /**
+     * A search that waits until neither the entries that made the data dead nor the checkpoint needed to recover
+     * without it can be truncated.
+     */
     private DeadSegments pendingSearch;
 
     private record Sealed(Segment segment, SegmentInfo info) {}
@@ -113,7 +120,7 @@ final class MaintenanceLanes {
         this.log = log;
     }
 
-    /** Begins after recovery. */
+    /** Starts after recovery. */
     void start(long bytesSince, SegmentManifest recovered) throws IOException {
         List<Path> checkpoints = files.checkpoints();
         oldestCheckpointLsn =
@@ -131,7 +138,7 @@ final class MaintenanceLanes {
         stopped = false;
     }
 
-    /** As {@link #start}, after a truncation that kept the log open. */
+    /** Like {@link #start}, after a truncation that kept the log open. */
     void restart() throws IOException {
         start(bytesSinceCheckpoint(), manifest.current());
     }
@@ -140,7 +147,7 @@ final class MaintenanceLanes {
         return flusher.appendedBytes() - checkpointedBytes;
     }
 
-    /** Waits for the piece of housekeeping that is running; what is out or asked for does nothing until {@link #start}. */
+    /** Waits for the running housekeeping task. Pending and new tasks do nothing until {@link #start}. */
     void stop() throws IOException {
         stopped = true;
         round.incrementAndGet();
@@ -150,7 +157,7 @@ final class MaintenanceLanes {
         }
     }
 
-    /** Hands finished work to the shard thread. */
+    /** Delivers the results of finished tasks on the shard thread. */
     void takeResults(BiConsumer<Segment, SegmentInfo> onSealed, Consumer<List<Segment>> onDeleted) {
         for (Sealed done = sealed.poll(); done != null; done = sealed.poll()) {
             onSealed.accept(done.segment(), done.info());
@@ -170,7 +177,7 @@ final class MaintenanceLanes {
         }
     }
 
-    /** The most urgent piece that is due and whose lane is free. */
+    /** Returns the most urgent due task whose lane is free. */
     Optional<Runnable> next(long nowMs) {
         SegmentWriter writer = log.tail().writer();
         Optional<Runnable> pages =
@@ -267,7 +274,7 @@ final class MaintenanceLanes {
             } catch (LogFullException e) {
                 directory.pollSpace();
             } catch (CorruptIndexException e) {
-                // The segment is marked: its index is rebuilt next, and then this is tried again.
+                // The segment has been marked. Its index is rebuilt next, and then this task is retried.
             } catch (IOException | RuntimeException e) {
                 directory.onWorkFailed(e);
             } finally {
@@ -284,28 +291,28 @@ final class MaintenanceLanes {
         try {
             flusher.flush();
         } catch (IOException e) {
-            // The flusher has told the directory, and every further append and flush fails.
+            // The flusher has notified the directory, and all further appends and flushes fail.
         } finally {
             forcing = false;
         }
     }
 
-    /** Writes a damaged index file anew; one for which that cannot be done is given up. */
+    /** Rebuilds a corrupt index file, or marks the index as lost if that fails. */
     private void repairIndex(Segment segment, SegmentSet segments, int logTag) throws IOException {
         Path index = LogFiles.index(segment.file().path());
         String outcome;
         try {
             IndexRepair.rebuild(segment, segments, logTag);
             segment.onIndexRebuilt();
-            outcome = "index damaged; rebuilt from its segment";
+            outcome = "corrupt index rebuilt from its segment";
         } catch (CorruptIndexException e) {
-            throw e; // an older one, which is repaired before
+            throw e; // an older segment's index is corrupt and is repaired first
         } catch (IOException | RuntimeException e) {
             if (e instanceof IOException io && Preallocation.isNoSpace(io)) {
                 throw e;
             }
             segment.onIndexLost();
-            outcome = "index damaged, and cannot be rebuilt: " + e;
+            outcome = "corrupt index cannot be rebuilt: " + e;
         }
         indexRepaired = true;
         events.onDamage(shard, segment.firstLsn(), segment.firstLsn(), index, 0, outcome);
@@ -350,7 +357,7 @@ final class MaintenanceLanes {
         checkpointWritten = true;
     }
 
-    /** Keeps the newest checkpoints, and one at or below what is committed. */
+    /** Deletes all checkpoints except the newest ones and one at or below the commit LSN. */
     private void prune(long commitLsn, int keep) throws IOException {
         if (pins.isPinned()) {
             return;
@@ -376,7 +383,7 @@ final class MaintenanceLanes {
         if (gone.isEmpty() || pins.isPinned()) {
             return;
         }
-        // What killed them must survive before they go.
+        // The entries that made these segments dead must be durable before the segments are deleted.
         flusher.flush();
         merger.forget(gone, newest);
         for (Segment segment : gone) {
@@ -387,7 +394,7 @@ final class MaintenanceLanes {
         dead.add(gone);
     }
 
-    /** Seals everything and writes a checkpoint, on the calling thread. For a clean stop. */
+    /** Seals all segments and writes a checkpoint on the calling thread, for a clean shutdown. */
     void finish(BiConsumer<Segment, SegmentInfo> onSealed) throws IOException {
         synchronized (housekeeping) {
             if (log.nextLsn() == 0) {

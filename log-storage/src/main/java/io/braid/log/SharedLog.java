@@ -46,10 +46,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The one log of a shard on this node. Owned by the shard thread, except where a method says "any thread".
+ * The shared log of a shard on this node. Owned by the shard thread unless a method says "any thread".
  *
- * <p>An append is visible to readers in the page cache when it returns, and survives a killed process. It survives a power
- * cut once {@link #flushedLsn} is above it; of what is not, a power cut leaves a prefix, never a hole.
+ * <p>When an append returns, it is visible to readers through the page cache and survives a process crash. It survives
+ * a power failure once {@link #flushedLsn} is above it. A power failure leaves a prefix of the unflushed entries, never
+ * a gap.
  */
 public final class SharedLog implements AutoCloseable {
     private static final int EXPIRY_ROWS = 64;
@@ -79,9 +80,9 @@ public final class SharedLog implements AutoCloseable {
     /**
      * Recovers the log.
      *
-     * @param mergeBudget of its directory
-     * @param seed of the tables that clients fill
-     * @param onClosed told whether it was closed cleanly
+     * @param mergeBudget the rewrite budget of the log directory
+     * @param seed the hash seed of the tables whose keys clients control
+     * @param onClosed notified whether the log was closed cleanly
      */
     SharedLog(LogContext context, MergeBudget mergeBudget, long seed, Consumer<Boolean> onClosed) throws IOException {
         this.context = context;
@@ -108,7 +109,7 @@ public final class SharedLog implements AutoCloseable {
         recover();
     }
 
-    /** Rows of the partitions that have data here. */
+    /** Returns the table of the partitions that have data in this log. */
     public PartitionTable partitions() {
         return tables.partitions;
     }
@@ -117,7 +118,7 @@ public final class SharedLog implements AutoCloseable {
         return tables.producers;
     }
 
-    /** Of the partitions' rows. */
+    /** Returns the transaction state, indexed by partition row. */
     public TransactionTable transactions() {
         return tables.transactions;
     }
@@ -126,119 +127,120 @@ public final class SharedLog implements AutoCloseable {
         return tables.epochs;
     }
 
-    /** LSN of the next entry. */
     public long nextLsn() {
         return applier.nextLsn();
     }
 
     /**
-     * Lowest LSN from which all entries can be read: segments before it may have been deleted. {@link #nextLsn} when the newest
-     * segment is among them.
+     * Returns the lowest LSN from which all entries are readable; earlier segments may have been deleted. Equals
+     * {@link #nextLsn} if the newest segment has been deleted.
      */
     public long startLsn() {
         return segments.startLsn(nextLsn());
     }
 
-    /** Leader epoch of the entry before {@link #nextLsn}; -1 when the log is empty. */
+    /** Returns the leader epoch of the last entry, or -1 if the log is empty. */
     public int lastEpoch() {
         return tables.epochs.latestEpoch();
     }
 
-    /** All entries as of now, for readers on any thread; cheap. */
+    /** Returns a view of all current entries for readers on any thread. Cheap. */
     public EntryView entries() {
         return views.entries();
     }
 
     /**
-     * Appends entries of another replica, which begin with {@link #nextLsn}, as one document (or several beyond 2 MiB), and applies them as an append does.
-     * Header CRCs, LSNs, batch CRCs and the order of epochs are checked before anything is written.
+     * Appends entries from another replica, starting at {@link #nextLsn}, as one document (several above 2 MiB) and
+     * applies them like a normal append. Header CRCs, LSNs, batch CRCs and epoch order are validated before anything is
+     * written.
      *
-     * @param run bytes of an {@link EntryRun}, between position and limit, direct or heap; its headers are overwritten with this
-     *     log's tag and forced place
-     * @param nowMs wall-clock time (age of segments)
+     * @param run the bytes of an {@link EntryRun} between position and limit, in a direct or heap buffer; the
+     *     headers are overwritten with this log's tag and flushed position
+     * @param nowMs the wall-clock time, used for segment age
      * @return the new {@link #nextLsn}
-     * @throws CorruptRunException nothing was appended
-     * @throws LogFullException nothing was appended; the directory is short of space
-     * @throws IOException the directory failed and the log is unusable
+     * @throws CorruptRunException if the run is invalid; nothing was appended
+     * @throws LogFullException if the directory is low on space; nothing was appended
+     * @throws IOException if the directory has failed; the log is unusable
      */
     public long appendReplicated(ByteBuffer run, long nowMs) throws IOException {
         return appendReplicated(run, nowMs, AppliedEntries.NONE);
     }
 
-    /** As {@link #appendReplicated(ByteBuffer, long)}, and tells of each entry while it is applied. */
+    /** Like {@link #appendReplicated(ByteBuffer, long)}, and notifies the listener as each entry is applied. */
     public long appendReplicated(ByteBuffer run, long nowMs, AppliedEntries listener) throws IOException {
         return appender.appendReplicated(run, nowMs, listener);
     }
 
     /**
-     * Pins the log's files for a follower that copies them; costs a few small objects a segment. Close it. What it holds above the
-     * commit LSN may be truncated at the follower later, as what the follower appends itself.
+     * Pins the log's files so that a follower can copy them. Allocates a few small objects per segment; the caller must
+     * close the snapshot. The follower may later truncate copied entries above the commit LSN, just like entries that
+     * it appended itself.
      */
     public LogSnapshot snapshot() {
         return new LogSnapshot(context.files(), pins, segments, manifest.current(), nextLsn(), applier.commitLsn());
     }
 
-    /** What recovery found missing of what had been forced; empty when nothing. Kept until the log is opened anew. */
+    /** Returns the flushed entries that recovery found missing, if any. The value is kept until the log is reopened. */
     public Optional<LostEntries> lostEntries() {
         return lost;
     }
 
-    /** Entries below this LSN survive a power cut. Any thread. */
+    /** Returns the LSN below which entries survive a power failure. Any thread. */
     public long flushedLsn() {
         return flusher.flushedLsn();
     }
 
-    /** Bytes of the segments on disk, preallocated space not counted. */
+    /** Returns the size of the segments on disk, excluding preallocated space. */
     public long sizeBytes() {
         return segments.sizeBytes();
     }
 
-    /** Number of segments, the active one and compacted ones included. */
+    /** Returns the number of segments, including the active and compacted segments. */
     public int segmentCount() {
         return segments.all().size() + segments.compacted().members().size();
     }
 
     /**
-     * Writes entries as one document, and applies them to the tables and the index. Does not fsync
-     * and does not wait, but for the kernel's own throttling of dirty pages, and for the next segment's file when the
-     * background has not made it yet.
+     * Writes the entries as one document and applies them to the tables and the index. Does not fsync. Blocks only if
+     * the kernel throttles dirty pages or the next segment's file has not been preallocated yet.
      *
-     * @param nowMs wall-clock time (age of segments)
-     * @return LSN of the first entry
-     * @throws LogFullException nothing was written; the directory is short of space
-     * @throws IOException nothing was written; the directory failed and the log is unusable
+     * @param nowMs the wall-clock time, used for segment age
+     * @return the LSN of the first entry
+     * @throws LogFullException if the directory is low on space; nothing was written
+     * @throws IOException if the directory has failed; nothing was written and the log is unusable
      */
     public long append(EntryBatch entries, long nowMs) throws IOException {
         return appender.append(entries, nowMs);
     }
 
     /**
-     * From now on a batch that is appended here takes an LSN for each of its offsets. All brokers of the cluster must know of that. What is replicated
-     * stays as its leader wrote it; a log that has such entries goes on with them.
+     * Makes subsequent appends assign one LSN to each offset of a batch. All brokers in the cluster must support this
+     * format. Replicated entries keep the leader's numbering, and a log that contains such entries continues to write
+     * them.
      */
     public void countRecords() {
         appender.countRecords();
     }
 
-    /** A snapshot of a partition for readers on any thread; costs a few small objects. */
+    /** Returns a snapshot of a partition for readers on any thread. Allocates a few small objects. */
     public PartitionView view(int partitionRow) {
         return views.partition(partitionRow);
     }
 
-    /** The idempotent producers of a partition for readers on any thread; cheap, however many there are. */
+    /** Returns a partition's idempotent producers for readers on any thread. Cheap regardless of their number. */
     public PartitionProducers producersOf(int partitionRow) {
         return views.producers(partitionRow);
     }
 
-    /** Forces the log; usable from any thread. */
+    /** Returns the log's flusher, which any thread may use. */
     public LogFlusher flusher() {
         return flusher;
     }
 
     /**
-     * Work that is due, for background threads: forcing, preallocation, index of a sealed segment, checkpoint, unlinking.
-     * Call it now and then, every append is not too often, and repeat until it is empty: pieces of different kinds may
-     * run at the same time on different threads. Results are picked up by later calls.
+     * Returns a due background task: flushing, preallocating, indexing a rolled segment, checkpointing or deleting.
+     * Call this regularly (once per append is fine) and repeat until it returns empty. Tasks of different kinds may run
+     * concurrently on different threads. Later calls collect their results.
      */
     public Optional<Runnable> pollMaintenance(long nowMs) {
         if (!lifecycle.isOpen()) {
@@ -253,20 +255,24 @@ public final class SharedLog implements AutoCloseable {
         return maintenance.next(nowMs);
     }
 
-    /** Rolls the active segment; the next append begins a new one. */
+    /** Rolls the active segment. The next append starts a new one. */
     void rollActive() {
         appender.rollActive();
     }
 
     /**
-     * Says up to where sealed segments may be rewritten: entries below are committed, and every in-sync replica has them, so that none asks
-     * for them one by one ({@link #startLsn} rises above what is rewritten). 0 when the log is opened; never falls.
+     * Sets the LSN below which sealed segments may be rewritten. These entries must be committed and on every in-sync
+     * replica, so that no follower fetches them: {@link #startLsn} advances past rewritten segments. The limit is 0
+     * when the log is opened and never decreases.
      */
     public void rewriteBelow(long lsn) {
         merger.below(lsn);
     }
 
-    /** A few rows a call, so that no call takes long. What was replayed has the time of its records, so nothing ends before its time has passed here. */
+    /**
+     * Expires a few rows per call to keep each call short. Replayed producers carry their record timestamps, so nothing
+     * expires until the log has been open for the expiration time.
+     */
     private void expireProducers(long nowMs) {
         tables.now(nowMs);
         firstPollMs = Math.min(firstPollMs, nowMs);
@@ -290,7 +296,10 @@ public final class SharedLog implements AutoCloseable {
         views.forget();
     }
 
-    /** A look for data past its retention, to be run on a background thread; its result is appended by the owner. */
+    /**
+     * Returns a scan for data past its retention. Run it on a background thread and append its result on the shard
+     * thread.
+     */
     public RetentionScan retentionScan() {
         int active = tail.active() == null ? -1 : tail.active().ordinal();
         return new PartitionRetention(
@@ -304,16 +313,17 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * A look for what is to be compacted, to be run on a background thread; its result goes to {@link #onCompacted}. It sees the
-     * log as of an earlier call until all of that is committed: what may be truncated must neither be compacted nor end data.
+     * Returns a compaction scan. Run it on a background thread and pass its result to {@link #onCompacted}. The scan
+     * uses the view taken by an earlier call and is available only once that view is fully committed, because an entry
+     * that may still be truncated must not be compacted or supersede other records.
      *
-     * @return empty when that is still to come, or {@link #onCommitted} was not called yet: ask again in a while
+     * @return empty if the view is not committed yet or {@link #onCommitted} has not been called; try again later
      */
     public Optional<CompactionScan> compactionScan() {
         return lifecycle.isOpen() ? compaction.scan() : Optional.empty();
     }
 
-    /** Takes what a scan has done, in whatever state the log is by now. Cheap. */
+    /** Installs the result of a scan, regardless of how the log has changed since. Cheap. */
     public void onCompacted(CompactionResult result) {
         if (lifecycle.isOpen()) {
             compaction.take(result.install());
@@ -321,33 +331,36 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * Entries below this LSN are committed: they are never truncated, and segments below it may be deleted. Until the first
-     * call after the log was opened everything counts as committed as soon as it is appended.
+     * Marks the entries below this LSN as committed: they are never truncated, and segments below the LSN may be
+     * deleted. Until the first call after the log is opened, entries are treated as committed as soon as they are
+     * appended.
      */
     public void onCommitted(long lsn) {
         applier.onCommitted(lsn);
     }
 
     /**
-     * Drops all entries from {@code lsn} on. Appends a truncation entry to a new segment and forces it: blocks for an fsync. Where
-     * the entries are in the active segment, not too many, and were appended since the log was opened and {@link #onCommitted}
-     * called, they are taken back one by one; else the log is replayed from a checkpoint. Views taken before throw
-     * {@link SegmentGoneException}; tables must be fetched anew.
+     * Removes all entries starting at {@code lsn}. Appends a truncation entry to a new segment and blocks for its
+     * fsync.
      *
-     * @throws IllegalArgumentException when {@code lsn} is below what is committed or above the next LSN
-     * @throws LogFullException there is no space; nothing has changed
+     * <p>The entries are undone one by one if they are all in the active segment, fit in the undo log, and were
+     * appended after the log was opened and {@link #onCommitted} was called. Otherwise the log is replayed from a
+     * checkpoint. Earlier views throw {@link SegmentGoneException}, and callers must get the tables again.
+     *
+     * @throws IllegalArgumentException if {@code lsn} is below the commit LSN or above the next LSN
+     * @throws LogFullException if there is no space; the log is unchanged
      */
     public void truncateTo(long lsn, long nowMs) throws IOException {
         lifecycle.checkOpen();
         long committed = applier.commitLsn();
         if (lsn < Math.min(committed, nextLsn()) || lsn > nextLsn()) {
             throw new IllegalArgumentException(
-                    "cannot truncate to " + lsn + ": committed up to " + committed + ", next " + nextLsn());
+                    "cannot truncate to " + lsn + ": the commit LSN is " + committed + " and the next LSN is " + nextLsn());
         }
         if (lsn == nextLsn()) {
             return;
         }
-        oldest = new OldestRecords(); // other records may come at the same offsets
+        oldest = new OldestRecords(); // different records may be appended at the same offsets
         maintenance.stop();
         compaction.stop();
         maintenance.takeResults(this::onSealed, this::onDeleted);
@@ -377,7 +390,7 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
-    /** Takes entries of the active segment back; its file is cut when it is sealed, or by the recovery after a crash. */
+    /** Undoes entries of the active segment. Its file is truncated when it is sealed, or by recovery after a crash. */
     private void cutActive(long lsn, LogEnd.NextSegment next, EntryBatch entry, long nowMs) throws IOException {
         Segment cut = tail.active();
         segments.onTruncated();
@@ -418,7 +431,7 @@ public final class SharedLog implements AutoCloseable {
         compaction.start();
     }
 
-    /** Stops cleanly: forces, writes the index of the active segment and a checkpoint. Blocks. Idempotent. */
+    /** Shuts down cleanly: flushes, then writes the active segment's index and a checkpoint. Blocks. Idempotent. */
     @Override
     public void close() throws IOException {
         if (!lifecycle.close()) {
@@ -460,7 +473,7 @@ public final class SharedLog implements AutoCloseable {
         return applier.commitLsn();
     }
 
-    /** Where recovery would have to go on after everything appended so far. */
+    /** Returns the position at which recovery would resume after all current entries. */
     Checkpoint.Position position() {
         return tail.position(nextLsn());
     }
@@ -469,7 +482,7 @@ public final class SharedLog implements AutoCloseable {
         return tail;
     }
 
-    /** For tests, that want to be told of changes of the file system. */
+    /** Visible for tests that observe file system changes. */
     LiveManifest manifest() {
         return manifest;
     }

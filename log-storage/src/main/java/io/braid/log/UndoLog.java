@@ -8,37 +8,37 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What the entries above the commit LSN changed in the tables, so that a truncation takes back just those. A ring of fixed records,
- * one an entry; when it is full the oldest are given up, and a truncation to before them replays the log instead. Owned by the shard
- * thread.
+ * Records the table changes made by entries above the commit LSN, so that a truncation can revert only those. A ring
+ * buffer holds one fixed-size record per entry. When it is full, the oldest records are dropped, and a truncation that
+ * needs them replays the log instead. Owned by the shard thread.
  */
 final class UndoLog {
-    /** Entries that can be taken back at most, 7 MB of them. */
+    /** The maximum number of entries that can be undone; their records take 7 MB. */
     static final int MAX_ENTRIES = 1 << 16;
 
     private static final int INITIAL_ENTRIES = 16;
 
-    /** A ring up to this size is kept when it is empty. */
+    /** An empty ring is shrunk only if it is larger than this. */
     private static final int KEPT_ENTRIES = 1024;
 
     private static final int NONE = -1;
 
-    // Longs of a record.
+    // Indexes of the longs in a record.
     private static final int TYPE_AND_PARTITION = 0;
     private static final int ID_MSB = 1;
     private static final int ID_LSB = 2;
-    /** Where the entry before this one ends in the segment; 0 for a segment's first. */
+    /** The end position of the previous entry in the segment, or 0 for a segment's first entry. */
     private static final int END_POSITION = 3;
 
     private static final int NEXT_OFFSET = 4;
     private static final int SIZE_BYTES = 5;
-    private static final int LOG_START = 6; // of a log start
-    private static final int NEWEST = 6; // of a batch: segment, row
+    private static final int LOG_START = 6; // log start entries only
+    private static final int NEWEST = 6; // batches only: segment and row
     private static final int PRODUCER_ID = 7;
     private static final int LAST_OFFSET = 8;
     private static final int TIMESTAMP = 9;
     private static final int SEQUENCE_AND_DELTA = 10;
-    private static final int PRODUCER_EPOCH = 11; // NO_PRODUCER when it was not known
+    private static final int PRODUCER_EPOCH = 11; // NO_PRODUCER if the producer was unknown
     private static final int LSN = 12;
     private static final int LONGS = 13;
 
@@ -46,23 +46,22 @@ final class UndoLog {
 
     private long[] ring = new long[INITIAL_ENTRIES * LONGS];
     private int capacity = INITIAL_ENTRIES;
-    /** Numbers of the oldest entry, and of the next: they have no gaps, as LSNs have. */
+    /** Sequence numbers of the oldest and the next record. Unlike LSNs, they have no gaps. */
     private long first;
 
     private long next;
-    /** LSN of the next entry. */
     private long nextLsn;
-    /** By LSN. */
+    /** Deleted topics by the LSN of their deletion. */
     private final Map<Long, DeletedTopic> deleted = new HashMap<>();
 
-    /** Forgets everything; the next entry is {@code nextLsn}. */
+    /** Removes all records and sets the LSN of the next entry. */
     void clear(long lsn) {
         first = next;
         nextLsn = lsn;
         deleted.clear();
     }
 
-    /** Entries below {@code lsn} will not be taken back. */
+    /** Drops the records below {@code lsn}, which can no longer be undone. */
     void onCommitted(long lsn) {
         if (lsn >= nextLsn) {
             clear(nextLsn);
@@ -76,12 +75,12 @@ final class UndoLog {
         }
     }
 
-    /** Whether the entries from {@code lsn} on can be taken back. */
+    /** Returns whether the entries starting at {@code lsn} can be undone. */
     boolean reaches(long lsn) {
         return first < next && lsn >= lsn(first) && lsn < nextLsn;
     }
 
-    /** Notes a batch that is about to be applied. */
+    /** Records a batch that is about to be applied. */
     void onBatch(long lsn, long endPosition, LogTables tables, int row, ByteBuffer batches, int batch) {
         long producerId = BatchHeader.producerId(batches, batch);
         int producer = producerId < 0 ? NONE : tables.producers.find(row, producerId);
@@ -99,20 +98,20 @@ final class UndoLog {
         }
     }
 
-    /** Notes a log start that is about to be applied. */
+    /** Records a log start entry that is about to be applied. */
     void onLogStart(long lsn, long endPosition, LogTables tables, int row) {
         int at = add(lsn, EntryType.LOG_START, endPosition);
         key(at, tables, row);
         ring[at + LOG_START] = tables.partitions.logStartOffset(row);
     }
 
-    /** Notes a topic that is about to be deleted. */
+    /** Records a topic that is about to be deleted. */
     void onTopicDeleted(long lsn, long endPosition, LogTables tables, long idMsb, long idLsb) {
         add(lsn, EntryType.TOPIC_DELETED, endPosition);
         deleted.put(lsn, DeletedTopic.of(tables, idMsb, idLsb));
     }
 
-    /** Notes an entry that changes no partition. */
+    /** Records an entry that changes no partition. */
     void onOther(long lsn, long endPosition) {
         add(lsn, EntryType.EPOCH_START, endPosition);
     }
@@ -143,7 +142,7 @@ final class UndoLog {
         return at;
     }
 
-    /** The entry that was noted last has been applied. */
+    /** Called after the last recorded entry has been applied. */
     void onApplied(long followingLsn) {
         nextLsn = followingLsn;
     }
@@ -174,9 +173,10 @@ final class UndoLog {
     }
 
     /**
-     * Takes back the entries from {@code lsn} on, newest first.
+     * Undoes the entries starting at {@code lsn}, newest first.
      *
-     * @return where the entry before {@code lsn} ends in the segment that holds {@code lsn}; 0 when it is the segment's first
+     * @return the end position of the preceding entry in the segment that holds {@code lsn}, or 0 if {@code lsn} is
+     *     the segment's first entry
      */
     long undo(long lsn, LogTables tables) {
         while (next > first && lsn(next - 1) >= lsn) {

@@ -1,26 +1,27 @@
 /**
- * The shared log of a shard. Read {@link io.braid.log.SharedLog} first: it is what a shard owns. {@link io.braid.log.LogDirectory} opens the logs of
- * one of {@code log.dirs}.
+ * The shared log of a shard. Read {@link io.braid.log.SharedLog} first; each shard owns one.
+ * {@link io.braid.log.LogDirectory} opens the logs in one directory of {@code log.dirs}.
  *
- * <p>The packages below, each of which uses only those above it:
+ * <p>Each subpackage depends only on those listed above it:
  *
  * <pre>
- * config               settings, and who is told of events
- * rows, disk           rows of fixed size; small files that survive a power cut
- * table, files         what a log knows of partitions and producers; names of files, free space
- * index, entry         where batches lie; what a log consists of
- * sorted               files of segments that are sorted by partition
- * segment              the segments of a log, whatever their files
- * write, read          appending and forcing; views for consumers and followers
- * retention            what is past its time, or dead
+ * config               settings and the event listener
+ * disk                 range reads, flushing, small files that survive a power failure
+ * rows                 fixed-size rows in memory and in files
+ * table, files         partition and producer state; file names and free space
+ * index, entry         batch locations; the entry format
+ * sorted               segment files that are sorted by partition
+ * segment              the segments of a log, in any file format
+ * write, read          appending and flushing; views for consumers and followers
+ * retention            expired and dead data
  * compact              the last record of each key
- * merge                sealed segments made anew, by a rule for what survives
- * recovery, copy       opening after a stop or a crash; whole logs for followers
- * inspect              files seen from outside
+ * merge                rewriting sealed segments without their dead data
+ * recovery, copy       opening after a shutdown or crash; log snapshots for followers
+ * inspect              offline inspection of the files
  * </pre>
  *
- * <p>Threads: a {@code SharedLog} and an {@code EntryBatch} are owned by the shard thread; {@code PartitionView}, {@code LogFlusher} and {@code
- * RetentionScan} may be used from any thread; maintenance work that {@link io.braid.log.SharedLog#pollMaintenance} hands out runs on a background
- * thread.
+ * <p>Threads: the shard thread owns {@code SharedLog} and {@code EntryBatch}. Any thread may use {@code PartitionView},
+ * {@code LogFlusher} and {@code RetentionScan}. The tasks returned by {@link io.braid.log.SharedLog#pollMaintenance}
+ * run on background threads.
  */
 package io.braid.log;

@@ -17,18 +17,19 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Takes out of a batch the records that are not the last of their key, and tombstones past their time. Base offset, last offset,
- * leader epoch, producer, sequences and codec of the batch stay; a batch that shrinks is encoded anew.
+ * Removes superseded records and expired tombstones from a batch. The base offset, last offset, leader epoch, producer,
+ * sequence numbers and codec are preserved; a batch that shrinks is re-encoded.
  *
- * <p>A tombstone that is met for the first time gives its batch a <em>delete horizon</em> of now plus
- * {@code delete.retention.ms}, kept in the base timestamp with an attribute that says so (KIP-534); it goes in a pass after that.
- * Records without a key have no place in a compacted topic and go; only topics that were not compacted before have any. An abort
- * marker expires like a tombstone, by {@link #expireMarker}; other control batches stay.
+ * <p>The first pass that sees a tombstone sets the batch's <em>delete horizon</em> to now plus
+ * {@code delete.retention.ms}, stored in the base timestamp and flagged by an attribute (KIP-534). A pass after the
+ * horizon removes the tombstone. Records without a key, which exist only if the topic was not always compacted, are
+ * removed. An abort marker expires like a tombstone through {@link #expireMarker}; other control batches are kept.
  *
- * <p>Records are streamed, so their size does not matter: one pass selects the survivors and a second copies them. Owned by one thread.
+ * <p>Records are streamed, so their size does not matter: one pass selects the survivors and a second copies them.
+ * Owned by one thread.
  */
 final class BatchCleaner {
-    /** So far ahead a time can be told. */
+    /** Caps the retention so that the delete horizon cannot overflow. */
     private static final long MAX_RETENTION_MS = Long.MAX_VALUE / 4;
 
     private final BufferSupplier decompression;
@@ -40,11 +41,13 @@ final class BatchCleaner {
     private long recordsKept;
 
     /**
-     * @param latest newest offsets of the keys
-     * @param mappedTo last offset that {@code latest} knows of: records beyond it stay
-     * @param nowMs wall-clock time
-     * @param deleteRetentionMs how long a tombstone stays
-     * @param decompression buffers to be used again
+     * Creates a cleaner for one pass.
+     *
+     * @param latest the latest offset of each key
+     * @param mappedTo the last offset covered by {@code latest}; later records are kept
+     * @param nowMs the wall-clock time
+     * @param deleteRetentionMs how long tombstones are retained
+     * @param decompression reusable buffers
      */
     public BatchCleaner(
             OffsetMap latest, long mappedTo, long nowMs, long deleteRetentionMs, BufferSupplier decompression) {
@@ -56,11 +59,11 @@ final class BatchCleaner {
     }
 
     /**
-     * Cleans one batch of format v2.
+     * Cleans one v2 batch.
      *
-     * @param batch between position and limit; left as it is
-     * @param keepHeader whether the batch stays, without records, when none of them does
-     * @return the batch, or what is left of it; empty when nothing is
+     * @param batch the batch between position and limit; not modified
+     * @param keepHeader whether to keep an empty batch if no record survives
+     * @return the batch with its surviving records, or empty if it is removed
      * @throws DecompressionLimitException if reading or rewriting the batch exceeds a memory limit
      */
     public Optional<ByteBuffer> clean(ByteBuffer batch, boolean keepHeader) throws IOException {
@@ -106,7 +109,7 @@ final class BatchCleaner {
         return Optional.ofNullable(left);
     }
 
-    /** The records of a batch that stay. */
+    /** The records of a batch that are kept. */
     private static final class Survivors {
         private final BitSet indexes = new BitSet();
         private long firstTimestamp;
@@ -170,13 +173,13 @@ final class BatchCleaner {
         }
     }
 
-    /** What stays of a batch of which all records go: its header, or nothing. */
+    /** Removes all records from a batch. Returns the empty batch if {@code keepHeader} is set. */
     public Optional<ByteBuffer> withoutRecords(ByteBuffer batch, boolean keepHeader) {
         recordsRead += BatchHeader.count(batch, batch.position());
         return keepHeader ? Optional.of(header(batch)) : Optional.empty();
     }
 
-    /** The batch without records. */
+    /** Returns a copy of the batch without records. */
     private static ByteBuffer header(ByteBuffer bytes) {
         RecordBatch batch =
                 MemoryRecords.readableRecords(bytes.slice()).batchIterator().next();
@@ -197,12 +200,10 @@ final class BatchCleaner {
         return output.flip();
     }
 
-    /** Records looked at. */
     public long recordsRead() {
         return recordsRead;
     }
 
-    /** Records left. */
     public long recordsKept() {
         return recordsKept;
     }

@@ -2,14 +2,14 @@ package io.braid.log.compact;
 
 import java.io.IOException;
 
-/** Holds a pass back to the rate that it may read and write at. Used by the thread of the pass. */
+/** Throttles the reads and writes of a compaction pass. Used by the thread that runs the pass. */
 public interface CompactionBudget {
     CompactionBudget UNLIMITED = bytes -> {};
 
     /**
-     * Told of bytes read or written; may wait.
+     * Accounts for bytes read or written, and may block.
      *
-     * @throws IOException the pass has to end, as when the node stops
+     * @throws IOException if the pass must end, for example because the node is shutting down
      */
     void spend(long bytes) throws IOException;
 }

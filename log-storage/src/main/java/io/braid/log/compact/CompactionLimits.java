@@ -1,12 +1,12 @@
 package io.braid.log.compact;
 
 /**
- * What a pass may use.
+ * The memory limits of a compaction pass.
  *
- * @param mapBytes of the offset map ({@code log.cleaner.dedupe.buffer.size})
- * @param mapLoadFactor share of the map that may be filled ({@code log.cleaner.io.buffer.load.factor})
+ * @param mapBytes the size of the offset map ({@code log.cleaner.dedupe.buffer.size})
+ * @param mapLoadFactor the fraction of the map that may be filled ({@code log.cleaner.io.buffer.load.factor})
  */
 public record CompactionLimits(long mapBytes, double mapLoadFactor) {
-    /** Those of Kafka. */
+    /** Kafka's defaults. */
     public static final CompactionLimits DEFAULTS = new CompactionLimits(128 << 20, 0.9);
 }

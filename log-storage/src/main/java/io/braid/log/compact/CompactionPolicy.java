@@ -3,15 +3,17 @@ package io.braid.log.compact;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** Which topics are compacted, and how. An immutable view; any thread. */
+/** The compaction settings of all topics. Immutable and thread-safe. */
 public interface CompactionPolicy {
-    /** How a topic is compacted; empty when it is not: another policy, or unknown. */
+    /** Returns a topic's settings, or empty if the topic is unknown or not compacted. */
     Optional<TopicCompaction> of(Uuid topic);
 
-    /** Differs from that of another policy unless both say the same. */
+    /** Returns a value that differs between two policies unless their settings are equal. */
     long version();
 
-    /** Whether passes may remove abort markers. All replicas that might copy the log's files must support that. */
+    /**
+     * Returns whether passes may remove abort markers. Every replica that might copy the log's files must support this.
+     */
     default boolean removesAbortMarkers() {
         return true;
     }

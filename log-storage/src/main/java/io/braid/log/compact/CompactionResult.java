@@ -4,17 +4,18 @@ import io.braid.log.index.PartitionKey;
 import java.util.List;
 
 /**
- * What a scan found and did. Immutable.
+ * The result of a compaction scan. Immutable.
  *
- * @param maxDirtyRatio greatest share of uncompacted bytes among the partitions looked at, before the pass
- * @param partitions compacted
- * @param bytesRead by the pass
- * @param bytesWritten by the pass
- * @param recordsRead by the pass
- * @param recordsKept of those
- * @param again whether there is more to do soon: dirty records that the map had no room for, or those of a segment that is sealed first
- * @param skipped for each partition with a batch that exceeds a memory limit, the partition, the offset and the reason
- * @param install what the log makes of it
+ * @param maxDirtyRatio the highest dirty ratio among the scanned partitions before the pass
+ * @param partitions the number of partitions compacted
+ * @param bytesRead the bytes read by the pass
+ * @param bytesWritten the bytes written by the pass
+ * @param recordsRead the records read by the pass
+ * @param recordsKept the records that survived
+ * @param again whether another scan is needed soon, because dirty records did not fit in the map or are in a
+ *     segment that must be sealed first
+ * @param skipped the partition, offset and reason for each partition with a batch that exceeds a memory limit
+ * @param install the changes to apply to the log
  */
 public record CompactionResult(
         double maxDirtyRatio,
@@ -30,17 +31,17 @@ public record CompactionResult(
     /**
      * The effect of a pass on one partition.
      *
-     * @param bytes the change of its size
-     * @param compactedEnd the offset below which it has no records of aborted transactions left
+     * @param bytes the change in the partition's size
+     * @param compactedEnd the offset below which no records of aborted transactions remain
      */
     public record Change(PartitionKey key, long bytes, long compactedEnd) {}
 
     /**
-     * For the shard thread: the log that it is of, changes of the partitions' sizes, and the ordinal of the active segment if it is to be sealed, -1 if
-     * not. The new segments are the log's already.
+     * The changes for the shard thread to apply: the log they belong to, the size changes of the partitions, and the
+     * ordinal of the active segment if it should be sealed (otherwise -1). The new segments already belong to the log.
      */
     public static final class Install {
-        /** Whose it is: compared, not used. */
+        /** Identifies the log; used only for comparison. */
         public final Object log;
 
         public final List<Change> changes;

@@ -4,17 +4,17 @@ import io.braid.log.disk.SegmentGoneException;
 import java.io.IOException;
 
 /**
- * A look for partitions that are due to be compacted, and the pass over them, on an immutable view of a log. Run it on a background
- * thread, one at a time a log, and give the result to {@code SharedLog.onCompacted}.
+ * Finds the partitions that are due for compaction in an immutable view of a log, and compacts them. Run one scan per
+ * log at a time on a background thread, and pass the result to {@code SharedLog.onCompacted}.
  */
 public interface CompactionScan {
     /**
-     * Compacts what is due. Blocks.
+     * Compacts the partitions that are due. Blocks.
      *
-     * @param policy the topics' settings
-     * @param nowMs wall-clock time
-     * @throws SegmentGoneException the log's segments changed underneath: the next scan tries again
-     * @throws IOException the pass came to nothing; what it wrote is removed
+     * @param policy the topic settings
+     * @param nowMs the wall-clock time
+     * @throws SegmentGoneException if the log's segments changed during the scan; the next scan retries
+     * @throws IOException if the pass failed; its output is deleted
      */
     CompactionResult run(CompactionPolicy policy, CompactionLimits limits, CompactionBudget budget, long nowMs)
             throws IOException;

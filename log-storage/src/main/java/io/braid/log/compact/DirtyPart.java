@@ -1,20 +1,22 @@
 package io.braid.log.compact;
 
 /**
- * What there is of a partition to compact.
+ * The clean and dirty sizes of a partition.
  *
- * @param cleanBytes of the batches compacted before
- * @param dirtyBytes of the others that may be compacted now
- * @param oldestDirtyMs timestamp of the first of those; of no meaning when there are none
+ * @param cleanBytes the size of the batches that are already compacted
+ * @param dirtyBytes the size of the other batches that may be compacted now
+ * @param oldestDirtyMs the timestamp of the first dirty batch; undefined if there is none
  */
 public record DirtyPart(long cleanBytes, long dirtyBytes, long oldestDirtyMs) {
-    /** Share of the bytes that is not compacted yet; 0 of an empty partition. */
+    /** Returns the fraction of the bytes that is not compacted yet, or 0 for an empty partition. */
     public double dirtyRatio() {
         long bytes = cleanBytes + dirtyBytes;
         return bytes == 0 ? 0 : (double) dirtyBytes / bytes;
     }
 
-    /** When its age makes the partition due, Long.MAX_VALUE for never. */
+    /**
+     * Returns the time at which the maximum lag makes the partition due, or {@code Long.MAX_VALUE} if it never does.
+     */
     public long dueMs(TopicCompaction settings) {
         long lag = settings.maxLagMs();
         return dirtyBytes == 0 || lag > Long.MAX_VALUE - Math.max(0, oldestDirtyMs)

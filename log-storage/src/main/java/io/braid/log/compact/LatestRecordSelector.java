@@ -13,21 +13,25 @@ import java.util.function.LongPredicate;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * The rule of compaction for one partition: the last record of each key survives. First the keys of the dirty part go into the {@link OffsetMap}, until
- * that is full; then every batch from the log start to where the map ends is looked at, and loses the records that the map knows newer ones of.
+ * Compacts one partition by keeping the last record of each key. First, the keys of the dirty section are added to the
+ * {@link OffsetMap} until it is full. Then, each batch from the log start offset to the end of the mapped range loses
+ * the records that the map shows to be superseded.
  *
- * <p>What has been looked at may take the place of the old batches at any time: every record that went has a newer one further on.
+ * <p>The output so far may replace the old batches at any time, because every removed record has a newer one later in
+ * the log.
  *
- * <p>Records of aborted transactions supersede nothing and are removed, and so are commit markers. An abort marker stays for
- * {@code delete.retention.ms} after the pass that removed its records, and for as long as the log lists its transaction as
- * aborted: a consumer that is told of an abort skips the producer's batches until it sees the marker.
+ * <p>Records of aborted transactions supersede nothing and are removed, as are commit markers. An abort marker is kept
+ * for {@code delete.retention.ms} after the pass that removed its records, and for as long as the log lists its
+ * transaction as aborted: a consumer that has been notified of an abort skips the producer's batches until it sees the
+ * marker.
  *
- * <p>The pass ends before a batch that exceeds a memory limit, and the old batches from there on remain valid. Otherwise the keys after
- * that batch would count as compacted and never be mapped again, and a tombstone could expire before a record that it deletes.
+ * <p>The pass ends before a batch that exceeds a memory limit, and the old batches from there on remain valid.
+ * Otherwise the keys after that batch would be considered compacted and never be mapped again, and a tombstone could
+ * expire before a record that it deletes.
  *
- * <p>A batch stays as a header when its records go but it is the newest of a producer (the producer goes on after a restart), the
- * first of a leader epoch (the ends of epochs stay as they were) or the last of the pass (it says how far the partition is
- * compacted). Used once, by one thread.
+ * <p>A batch that loses all records is kept as an empty batch if it is a producer's latest (so that the producer can
+ * continue after a restart), the first of a leader epoch (so that epoch end offsets do not change) or the last of the
+ * pass (to mark how far the partition is compacted). Used once, by one thread.
  */
 public final class LatestRecordSelector implements BatchSelector {
     private final OffsetMap latest;
@@ -48,12 +52,14 @@ public final class LatestRecordSelector implements BatchSelector {
     private long bytesRead;
 
     /**
+     * Creates a selector for one pass.
+     *
      * @param latest an empty map
-     * @param source of the partition
-     * @param newestOfProducer whether an offset is the last offset of the newest batch of some producer
-     * @param aborted transactions of the partition; every other one has been committed
+     * @param source the partition's batches
+     * @param newestOfProducer tests whether an offset is the last offset of a producer's latest batch
+     * @param aborted the partition's aborted transactions; all others are committed
      * @param removesAbortMarkers see {@link CompactionPolicy#removesAbortMarkers}
-     * @param decompression buffers to be used again
+     * @param decompression reusable buffers
      */
     public LatestRecordSelector(
             OffsetMap latest,
@@ -71,11 +77,11 @@ public final class LatestRecordSelector implements BatchSelector {
     }
 
     /**
-     * Maps the dirty part.
+     * Builds the offset map for the dirty section.
      *
-     * @param dirtyOffset where it begins
-     * @param limitOffset where it ends at the latest; no batch reaches over it
-     * @return where the pass ends: at {@code limitOffset}, or before it at the end of a batch when the map got full
+     * @param dirtyOffset the first dirty offset
+     * @param limitOffset the upper bound of the section; no batch spans it
+     * @return the end offset of the pass: {@code limitOffset}, or an earlier batch boundary if the map filled up
      */
     public long map(long dirtyOffset, long limitOffset) throws IOException {
         endOffset = dirtyOffset;
@@ -92,8 +98,8 @@ public final class LatestRecordSelector implements BatchSelector {
                 return false;
             }
             if (full && !first) {
-                // What was mapped of this batch stays in the map, but the records up to there are not superseded by
-                // records that are left where they are: those survive, so the older ones may go.
+                // The keys already mapped from this batch stay in the map. That is safe: the pass leaves this batch in
+                // place, so its records survive and may supersede older ones.
                 mappedTo = before;
                 return false;
             }
@@ -133,7 +139,10 @@ public final class LatestRecordSelector implements BatchSelector {
         mappedTo = BatchHeader.lastOffset(batch, at);
     }
 
-    /** Goes on to the second part, for the batches from the log start to where {@link #map} ended. {@code nowMs} is wall-clock time. */
+    /**
+     * Starts the second phase, which cleans the batches from the log start offset to the end offset returned by
+     * {@link #map}. {@code nowMs} is wall-clock time.
+     */
     public void select(long nowMs, long deleteRetentionMs) {
         cleaner = new BatchCleaner(latest, mappedTo, nowMs, deleteRetentionMs, decompression);
     }
@@ -186,17 +195,16 @@ public final class LatestRecordSelector implements BatchSelector {
                 || (BatchHeader.producerId(batch, at) >= 0 && newestOfProducer.test(lastOffset));
     }
 
-    /** Bytes of the batches gone through, those of the dirty part twice. */
+    /** Returns the bytes read. The dirty section is counted twice. */
     public long bytesRead() {
         return bytesRead;
     }
 
-    /** Records gone through while cleaning. */
+    /** Returns the number of records read while cleaning. */
     public long recordsRead() {
         return cleaner == null ? 0 : cleaner.recordsRead();
     }
 
-    /** Records that survived. */
     public long recordsKept() {
         return cleaner == null ? 0 : cleaner.recordsKept();
     }
@@ -216,7 +224,7 @@ public final class LatestRecordSelector implements BatchSelector {
         return Optional.ofNullable(blocked);
     }
 
-    /** Whether the map had no room for the whole dirty part: another pass is due. */
+    /** Returns whether the dirty section did not fit in the map, so that another pass is needed. */
     public boolean isPartial() {
         return full && !interrupted;
     }

@@ -8,23 +8,21 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The newest offset of each key, in a table of fixed width: 16 bytes of a key's hash and 8 of its offset, whatever the key's length
- * (as Kafka's SkimpyOffsetMap). It grows by doubling up to its limit and then takes no new keys.
+ * Maps each key to its latest offset. Like Kafka's SkimpyOffsetMap, it stores a 16-byte hash and an 8-byte offset per
+ * key regardless of key length. The table doubles up to its limit and then rejects new keys.
  *
- * <p>Two keys with one hash would be taken for the same, and the older record of the two would be lost. So the hash is a MD5
- * over a secret salt and the key: nobody who does not know the salt can make such keys, and by chance it happens once in 2^64
- * keys. Owned by one thread.
+ * <p>A hash collision would lose the older of two records. The hash is therefore the MD5 of a secret salt and the key:
+ * collisions cannot be crafted without the salt, and occur by chance once in 2^64 keys. Owned by one thread.
  */
 public final class OffsetMap {
-    /** Bytes of one entry. */
     public static final int ENTRY_BYTES = 24;
 
-    /** Returned for a key that is not there. */
+    /** Returned for an absent key. */
     public static final long NONE = -1;
 
     private static final int LONGS = ENTRY_BYTES / Long.BYTES;
     private static final int MIN_SLOTS = 1 << 10;
-    /** A table up to this size is used again. */
+    /** {@link #clear} reuses a table up to this size. */
     private static final int KEPT_SLOTS = MIN_SLOTS << 4;
 
     private static final int MAX_SLOTS = Integer.MAX_VALUE / LONGS - 1;
@@ -35,7 +33,7 @@ public final class OffsetMap {
     private final MessageDigest digest = md5();
     private final byte[] hash = new byte[16];
 
-    /** Hash, hash, offset + 1 of each slot; a zero in the third says that the slot is free. */
+    /** Three longs per slot: the two halves of the hash and offset + 1. Zero in the third marks a free slot. */
     private long[] table;
 
     private int slots;
@@ -45,13 +43,16 @@ public final class OffsetMap {
     private long second;
 
     /**
-     * @param maxBytes of the table ({@code log.cleaner.dedupe.buffer.size})
-     * @param loadFactor share of the slots that may be taken ({@code log.cleaner.io.buffer.load.factor}), above 0 and below 1
-     * @param salt random and unknown to clients; at least 16 bytes
+     * Creates an empty map.
+     *
+     * @param maxBytes the maximum table size ({@code log.cleaner.dedupe.buffer.size})
+     * @param loadFactor the fraction of slots that may be used ({@code log.cleaner.io.buffer.load.factor}), between
+     *     0 and 1 exclusive
+     * @param salt at least 16 random bytes that clients do not know
      */
     public OffsetMap(long maxBytes, double loadFactor, byte[] salt) {
         if (loadFactor <= 0 || loadFactor >= 1) {
-            throw new IllegalArgumentException("a load factor of " + loadFactor);
+            throw new IllegalArgumentException("the load factor must be between 0 and 1 exclusive, but is " + loadFactor);
         }
         this.maxSlots = (int) Math.max(8, Math.min(MAX_SLOTS, maxBytes / ENTRY_BYTES));
         this.loadFactor = loadFactor;
@@ -63,7 +64,7 @@ public final class OffsetMap {
         try {
             return MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has MD5", e);
+            throw new IllegalStateException("MD5 is not available", e);
         }
     }
 
@@ -74,17 +75,17 @@ public final class OffsetMap {
     }
 
     /**
-     * Notes an offset of a key; the greatest one counts.
+     * Records an offset for a key, keeping the highest.
      *
-     * @param key between position and limit, unchanged
-     * @return false when the map is full and does not hold the key: nothing was noted
+     * @param key the key between position and limit; not modified
+     * @return false if the map is full and does not contain the key; nothing was recorded
      */
     public boolean put(ByteBuffer key, long offset) {
         hash(key);
         return putHashed(offset);
     }
 
-    /** As {@link #put(ByteBuffer, long)}, for a key that is the next {@code keyBytes} of a record. */
+    /** Like {@link #put(ByteBuffer, long)}, but reads the key from the next {@code keyBytes} of a record. */
     boolean put(RecordStream record, int keyBytes, long offset) throws IOException {
         hash(record, keyBytes);
         return putHashed(offset);
@@ -110,13 +111,13 @@ public final class OffsetMap {
         return true;
     }
 
-    /** The greatest offset noted of a key, {@link #NONE} when there is none. */
+    /** Returns the highest offset recorded for a key, or {@link #NONE}. */
     public long get(ByteBuffer key) {
         hash(key);
         return table[find() + 2] - 1;
     }
 
-    /** As {@link #get(ByteBuffer)}, for a key that is the next {@code keyBytes} of a record. */
+    /** Like {@link #get(ByteBuffer)}, but reads the key from the next {@code keyBytes} of a record. */
     long get(RecordStream record, int keyBytes) throws IOException {
         hash(record, keyBytes);
         return table[find() + 2] - 1;
@@ -143,14 +144,14 @@ public final class OffsetMap {
         try {
             digest.digest(hash, 0, hash.length);
         } catch (java.security.DigestException e) {
-            throw new IllegalStateException("16 bytes hold a MD5", e);
+            throw new IllegalStateException("the MD5 digest does not fit in 16 bytes", e);
         }
         ByteBuffer halves = ByteBuffer.wrap(hash);
         first = halves.getLong();
         second = halves.getLong();
     }
 
-    /** Index of the slot that holds the current hash, or of the free one where it belongs. */
+    /** Returns the index of the slot that holds the current hash, or of the free slot where it belongs. */
     private int find() {
         int slot = (int) (((first >>> 33) * slots) >>> 31);
         while (true) {
@@ -178,17 +179,17 @@ public final class OffsetMap {
         second = wantedSecond;
     }
 
-    /** Number of keys. */
+    /** Returns the number of keys. */
     public int size() {
         return size;
     }
 
-    /** Bytes of the table now. */
+    /** Returns the current size of the table in bytes. */
     public long bytes() {
         return (long) table.length * Long.BYTES;
     }
 
-    /** Forgets all keys; gives a large table back. */
+    /** Removes all keys and releases a large table. */
     public void clear() {
         if (slots > KEPT_SLOTS) {
             allocate(Math.min(MIN_SLOTS, maxSlots));

@@ -1,5 +1,7 @@
 /**
- * Which records of a compacted topic survive: the last of each key. {@link io.braid.log.compact.LatestRecordSelector} is the rule; {@code merge} applies
- * it. One thread at a time uses an instance. For other modules: {@link io.braid.log.compact.CompactionScan}, what it is given and what it returns.
+ * Selects the records of a compacted topic that survive: the last of each key.
+ * {@link io.braid.log.compact.LatestRecordSelector} implements the rule and the {@code merge} package applies it.
+ * Instances are used by one thread at a time. Other modules use {@link io.braid.log.compact.CompactionScan} with its
+ * parameter and result types.
  */
 package io.braid.log.compact;

@@ -1,12 +1,15 @@
 package io.braid.log.config;
 
-/** When a write is acknowledged in relation to the disk ({@code flush}). */
+/** Controls whether a write is acknowledged before or after an fsync ({@code flush}). */
 public enum FlushMode {
     /**
-     * Acknowledged when the in-sync replicas have it in their page caches. A killed process loses nothing; a power cut
-     * on every replica at once may lose what was written since the last background flush.
+     * Acknowledges a write once the in-sync replicas have it in their page caches. A process crash loses nothing; a
+     * simultaneous power failure on all replicas may lose the writes since the last background flush.
      */
     REPLICATED,
-    /** Acknowledged after a group fsync: neither a killed process nor a power cut loses an acknowledged write. */
+    /**
+     * Acknowledges a write after a group fsync. Neither a process crash nor a power failure loses an acknowledged
+     * write.
+     */
     GROUP
 }

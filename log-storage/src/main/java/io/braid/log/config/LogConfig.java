@@ -1,19 +1,23 @@
 package io.braid.log.config;
 
 /**
- * Settings of the logs of a directory.
+ * The settings of the logs in a directory.
  *
- * @param segmentBytesMin size of a shard's first segment, in bytes; doubles with each segment that fills up
- * @param segmentBytesMax size up to which segments grow, in bytes ({@code log.segment.bytes})
- * @param rollMs age of its oldest entry at which a segment is sealed although it is not full ({@code log.roll.ms})
- * @param flush when writes count as durable for acknowledgements; the log itself only reports {@code flushedLsn}
- * @param flushBytes unforced bytes after which maintenance forces the log in the background
- * @param flushIntervalMs age of the oldest unforced entry after which maintenance forces the log
- * @param checkpointMinBytes bytes appended since the last checkpoint below which no new one is written
- * @param minFreeBytes free space below which the directory takes no more batches (entries that free space still go in)
- * @param producerExpiryMs idle time after which a producer's state is dropped ({@code producer.id.expiration.ms})
- * @param producerMaxBytes heap bytes of producer state per shard above which the longest idle rows are dropped
- * @param rewrite when segments are rewritten
+ * @param segmentBytesMin the size of a shard's first segment; doubles with each segment that fills up
+ * @param segmentBytesMax the maximum segment size ({@code log.segment.bytes})
+ * @param rollMs the age of a segment's oldest entry at which it is sealed even if it is not full
+ *     ({@code log.roll.ms})
+ * @param flush when writes are durable enough to acknowledge; the log itself only reports {@code flushedLsn}
+ * @param flushBytes the unflushed bytes that trigger a background flush
+ * @param flushIntervalMs the age of the oldest unflushed entry that triggers a background flush
+ * @param checkpointMinBytes the minimum bytes appended between two checkpoints
+ * @param minFreeBytes the free space below which the directory rejects batches; entries that free space are still
+ *     accepted
+ * @param producerExpiryMs the idle time after which a producer's state is dropped
+ *     ({@code producer.id.expiration.ms})
+ * @param producerMaxBytes the heap limit for producer state per shard, above which the longest-idle rows are
+ *     dropped
+ * @param rewrite the settings for rewriting segments
  */
 public record LogConfig(
         long segmentBytesMin,
@@ -41,7 +45,7 @@ public record LogConfig(
         require(producerExpiryMs > 0 && producerMaxBytes > 0, "producer limits must be positive");
     }
 
-    /** The defaults of a node: 1 MiB to 128 MiB segments, page-cache acknowledgements. */
+    /** Returns the node defaults: segments of 1 MiB to 128 MiB, and acknowledgments from the page cache. */
     public static LogConfig defaults() {
         return new LogConfig(
                 MIB,
@@ -87,7 +91,7 @@ public record LogConfig(
                 rewrite);
     }
 
-    /** Other times after which writes are forced, and after which producers are forgotten. */
+    /** Returns a copy with a different flush interval and producer expiration time. */
     public LogConfig withTimes(long newFlushIntervalMs, long newProducerExpiryMs) {
         return new LogConfig(
                 segmentBytesMin,

@@ -3,40 +3,46 @@ package io.braid.log.config;
 import java.nio.file.Path;
 
 /**
- * What happens in the logs of a directory, for logging and metrics. Called from whichever thread the event happens on
- * (owner, background or flushing thread): implementations must be thread-safe, quick, and must not throw.
+ * Receives the events of the logs in a directory, for logging and metrics. Methods are called on the thread where the
+ * event occurs (shard, background or flush thread), so implementations must be thread-safe and fast, and must not
+ * throw.
  */
 public interface LogListener {
-    /** Ignores everything. */
+    /** Ignores all events. */
     LogListener NONE = new LogListener() {};
 
-    /** A log is open: {@code replayedEntries} were read after the checkpoint in {@code nanos}. */
+    /**
+     * Called when a log has been opened, after replaying {@code replayedEntries} since the checkpoint in {@code nanos}.
+     */
     default void onRecovered(int shard, long nextLsn, long replayedEntries, long replayedBytes, long nanos) {}
 
-    /** Entries were written that had never been forced and did not survive; the log ends at {@code endLsn}. */
+    /** Called when unflushed entries were lost in a crash. The log now ends at {@code endLsn}. */
     default void onUnsyncedTailLost(int shard, long endLsn, long bytes, String reason) {}
 
-    /** Forced entries {@code [fromLsn, toLsn)} are damaged on disk. They are never served; other replicas may have them. */
+    /**
+     * Called when the flushed entries {@code [fromLsn, toLsn)} are corrupt on disk. They are never served; other
+     * replicas may have them.
+     */
     default void onDamage(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {}
 
-    /** A force of {@code bytes} newly written bytes ended. */
+    /** Called after an fsync of {@code bytes} newly written bytes. */
     default void onFlushed(int shard, long bytes, long nanos) {}
 
-    /** A segment is full or old; its index is about to be written in the background. */
+    /** Called when a segment has rolled because of its size or age, before its index is written in the background. */
     default void onSealed(int shard, long firstLsn, long endLsn, long bytes) {}
 
-    /** A segment without live data was unlinked. */
+    /** Called after a segment without live data has been deleted. */
     default void onSegmentDeleted(int shard, long firstLsn, long bytes) {}
 
-    /** Segments with {@code bytesBefore} in all were replaced by one with {@code bytesAfter}. */
+    /** Called after segments totaling {@code bytesBefore} have been replaced by one of {@code bytesAfter}. */
     default void onRewritten(int shard, int segments, long bytesBefore, long bytesAfter) {}
 
-    /** The sealed segments of a log were looked at: their size, and the bytes of the batches in them that are dead. */
+    /** Called after a scan of a log's sealed segments, with their total size and the size of their dead batches. */
     default void onSegmentsLookedAt(int shard, long bytes, long deadBytes) {}
 
-    /** The directory stops or starts taking batches. */
+    /** Called when the directory stops or resumes accepting batches. */
     default void onWritable(Path directory, boolean writable, long freeBytes) {}
 
-    /** The directory failed for good (an I/O error while writing or forcing): its shards must go offline. */
+    /** Called when a write or fsync error has permanently failed the directory. Its shards must go offline. */
     default void onFailed(Path directory, Throwable cause) {}
 }

@@ -1,15 +1,15 @@
 package io.braid.log.config;
 
 /**
- * When and how fast sealed segments are rewritten.
+ * Controls when and how fast sealed segments are rewritten.
  *
- * @param logsAtOnce logs of a directory that are rewritten at the same time; 0 turns rewriting off
- * @param bytesPerSecond read by it in a directory, at most
- * @param minDeadRatio share of a segment's file that must be gone after its rewriting
- * @param maxDeadAgeMs age of dead bytes at which a segment is rewritten whatever its share of them
- * @param sortAfterMs age at which a segment whose partitions are scattered over it is sorted
- * @param mergeSegments neighbours that together fit into a segment are merged once there are so many
- * @param intervalMs least time between two looks for segments that are worth it, in each log
+ * @param logsAtOnce the number of logs per directory that are rewritten concurrently; 0 disables rewriting
+ * @param bytesPerSecond the read rate limit per directory
+ * @param minDeadRatio the minimum fraction of a segment's file that a rewrite must free
+ * @param maxDeadAgeMs the age of dead bytes at which a segment is rewritten regardless of the ratio
+ * @param sortAfterMs the age at which a segment with interleaved partitions is sorted
+ * @param mergeSegments the number of adjacent segments that are merged if they fit into one segment
+ * @param intervalMs the minimum time between two scans of a log for segments to rewrite
  */
 public record RewriteConfig(
         int logsAtOnce,
@@ -24,11 +24,11 @@ public record RewriteConfig(
             throw new IllegalArgumentException("rates, ages and intervals must be positive");
         }
         if (!(minDeadRatio > 0 && minDeadRatio <= 1) || mergeSegments < 2) {
-            throw new IllegalArgumentException("minDeadRatio must be within 0 and 1, mergeSegments at least 2");
+            throw new IllegalArgumentException("minDeadRatio must be above 0 and at most 1, and mergeSegments must be at least 2");
         }
     }
 
-    /** One log at a time, 48 MiB a second, from half a segment dead. */
+    /** Returns the defaults: one log at a time, 48 MiB per second, once half of a segment is dead. */
     public static RewriteConfig defaults() {
         return new RewriteConfig(1, 48L << 20, 0.5, 7 * 24 * 3600_000L, 24 * 3600_000L, 8, 15_000);
     }

@@ -24,9 +24,10 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A log's files as they were at one moment, for a follower that copies them: the newest checkpoint of committed entries, and the
- * segments, sealed ones with their index. A segment that is still written to is copied as far as it went. What the follower opens
- * is what the recovery of this log would find. While a snapshot is open no file of the log is deleted. Thread-safe.
+ * A point-in-time set of a log's files for a follower to copy: the newest checkpoint of committed entries, the
+ * segments, and the indexes of the sealed segments. The active segment is copied up to its end position at that time.
+ * The follower opens the same state that recovery of this log would find. No file of the log is deleted while a
+ * snapshot is open. Thread-safe.
  */
 public final class LogSnapshot implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -35,30 +36,30 @@ public final class LogSnapshot implements AutoCloseable {
     private final FilePins pins;
     private final long endLsn;
     private final long commitLsn;
-    /** All entries are in the files, from the first to the last. */
+    /** Whether the files contain every entry since LSN 0. */
     private final boolean whole;
 
     private final SegmentManifest named;
     private final List<Segment> segments = new ArrayList<>();
-    /** Of the compacted ones. */
+    /** The run of each compacted segment. */
     private final Map<Segment, Integer> runs = new HashMap<>();
 
-    /** Bytes of each of the segments. */
+    /** The length of each segment in bytes. */
     private final List<Long> lengths = new ArrayList<>();
 
-    /** Of the segment that is written to. */
+    /** Temporary copies of unsealed segments. */
     private final List<Path> copies = new ArrayList<>();
 
     private final Map<String, Source> sources = new LinkedHashMap<>();
     private SnapshotManifest manifest;
     private boolean closed;
 
-    /** Where the bytes of a file come from. */
+    /** Reads the bytes of a file. */
     private interface Source {
         int read(ByteBuffer target, long position) throws IOException;
     }
 
-    /** Pins the files. Shard thread. */
+    /** Pins the files. Must be called on the shard thread. */
     public LogSnapshot(
             LogFiles files, FilePins pins, SegmentSet all, SegmentManifest named, long endLsn, long commitLsn) {
         this.named = named;
@@ -77,15 +78,16 @@ public final class LogSnapshot implements AutoCloseable {
         }
     }
 
-    /** Where the log ended. */
+    /** Returns the log's next LSN at the time of the snapshot. */
     public long endLsn() {
         return endLsn;
     }
 
     /**
-     * The list of files. The first call reads all of them for their CRCs and takes its time: not on a shard thread.
+     * Returns the list of files. The first call reads every file to compute its CRC, so do not call this on a shard
+     * thread.
      *
-     * @throws SegmentGoneException the log was truncated or a segment deleted since: take another snapshot
+     * @throws SegmentGoneException if the log was truncated or a segment was deleted; take a new snapshot
      */
     public synchronized SnapshotManifest manifest() throws IOException {
         checkOpen();
@@ -112,8 +114,9 @@ public final class LogSnapshot implements AutoCloseable {
     }
 
     /**
-     * The newest checkpoint that no truncation can go below. A log that has all its entries needs none; of one that has not,
-     * the oldest checkpoint is of committed entries, whatever is known of that since the last restart.
+     * Returns the newest checkpoint that no truncation can invalidate. A log that has all its entries needs none. In
+     * any other log the oldest checkpoint covers only committed entries, even if the commit LSN is unknown after a
+     * restart.
      */
     private Optional<Path> checkpoint() throws IOException {
         List<Path> newestFirst = files.checkpoints();
@@ -125,7 +128,7 @@ public final class LogSnapshot implements AutoCloseable {
         return whole || newestFirst.isEmpty() ? Optional.empty() : Optional.of(newestFirst.get(newestFirst.size() - 1));
     }
 
-    /** The list of sorted segments as of the snapshot; the log's own may be newer. */
+    /** Adds the manifest of sorted segments as of the snapshot. The log's own manifest may be newer. */
     private void addManifest(List<SnapshotFile> found) throws IOException {
         List<SegmentManifest.Sorted> held = new ArrayList<>();
         for (Segment segment : segments) {
@@ -150,22 +153,21 @@ public final class LogSnapshot implements AutoCloseable {
         Path name = segment.isSealed() ? segment.file().path() : files.sealed(segment.firstLsn(), segment.ordinal());
         Source source = (target, position) -> segment.file().checkedChannel().read(target, position);
         if (!segment.isSealed()) {
-            // Chronicle goes on to change its own header and index in a file that is written to: copied once, then
-            // served.
+            // Chronicle keeps changing its header and index in the active file, so serve a stable copy.
             Path copy = copyOf(name, source, length);
             Source copied = fileSource(copy);
             found.add(file(name, length, crc(copied, length), copied));
             return;
         }
         if (segment.endPosition() > length) {
-            // Sealed since, after more was appended: its index knows of more than is copied.
+            // The segment grew and was sealed after the snapshot, so its index covers more than is copied.
             found.add(file(name, length, crc(source, length), source));
             return;
         }
         addSealed(name, segment, length, found);
     }
 
-    /** The file as it is, and the index if that lies beside. */
+    /** Adds the file as is, and its index if that is a separate file. */
     private void addSealed(Path name, Segment segment, long length, List<SnapshotFile> found) throws IOException {
         Source source = (target, position) -> segment.file().checkedChannel().read(target, position);
         long whole = LogFiles.isSorted(name) ? segment.file().checkedChannel().size() : length;
@@ -235,20 +237,20 @@ public final class LogSnapshot implements AutoCloseable {
     }
 
     /**
-     * Fills {@code target} from a file of the manifest, at most to the file's end. Blocks.
+     * Fills {@code target} from a file in the manifest, up to the end of the file. Blocks.
      *
-     * @return bytes read, 0 at the end of the file
-     * @throws IllegalArgumentException no such file, or a position beyond its end
-     * @throws SegmentGoneException the log was truncated or a segment deleted since: take another snapshot
+     * @return the number of bytes read, or 0 at the end of the file
+     * @throws IllegalArgumentException if the file is unknown or the position is out of range
+     * @throws SegmentGoneException if the log was truncated or a segment was deleted; take a new snapshot
      */
     public int read(String file, long position, ByteBuffer target) throws IOException {
         SnapshotFile described = manifest().files().stream()
                 .filter(candidate -> candidate.name().equals(file))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no file " + file));
+                .orElseThrow(() -> new IllegalArgumentException("the snapshot has no file " + file));
         long left = described.length() - position;
         if (position < 0 || left < 0) {
-            throw new IllegalArgumentException("position " + position + " of " + described);
+            throw new IllegalArgumentException("position " + position + " is out of range for " + described);
         }
         int limit = target.limit();
         int from = target.position();
@@ -276,7 +278,7 @@ public final class LogSnapshot implements AutoCloseable {
         }
     }
 
-    /** Lets go of the files. Idempotent. */
+    /** Unpins the files. Idempotent. */
     @Override
     public synchronized void close() {
         if (!closed) {
@@ -291,7 +293,7 @@ public final class LogSnapshot implements AutoCloseable {
         try {
             Files.deleteIfExists(copy);
         } catch (IOException e) {
-            // It stays until the log is opened the next time.
+            // The copy is deleted when the log is next opened.
         }
     }
 }

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Puts the copy of another replica's log in the place of a shard's own. Files are taken one by one; those that are complete
- * survive a restart and are not asked for again. Until {@link #finish} the shard's old log stays as it is and may be open. Used by
- * one thread; blocks.
+ * Replaces a shard's log with a copy of another replica's log. Files are received one at a time; completed files
+ * survive a restart and are not requested again. The old log is unchanged and may stay open until {@link #finish}. Used
+ * by one thread; blocks.
  */
 public final class SnapshotInstall implements AutoCloseable {
     private static final String PART_SUFFIX = ".part";
@@ -38,9 +38,9 @@ public final class SnapshotInstall implements AutoCloseable {
     private boolean finished;
 
     /**
-     * Takes over what an earlier install has completed.
+     * Starts an install, reusing the files that an earlier one completed.
      *
-     * @param checkNotOpen throws when the shard is open
+     * @param checkNotOpen throws if the shard is open
      */
     public SnapshotInstall(
             DirectoryState directory,
@@ -60,11 +60,11 @@ public final class SnapshotInstall implements AutoCloseable {
         long bytes = missingBytes();
         if (!directory.hasSpace(bytes)) {
             throw new LogFullException(
-                    "log directory " + directory.path() + " has no space for a copy of " + bytes + " more bytes");
+                    "log directory " + directory.path() + " has no space for the remaining " + bytes + " bytes of the snapshot");
         }
     }
 
-    /** Keeps what is complete, and removes what else there is. */
+    /** Keeps the complete files and deletes all others. */
     private void takeOver(SnapshotManifest manifest) throws IOException {
         List<Path> stale = new ArrayList<>(DurableFiles.list(place.copy()));
         for (SnapshotFile file : manifest.files()) {
@@ -95,22 +95,24 @@ public final class SnapshotInstall implements AutoCloseable {
         return (int) crc.getValue() == file.crc32c();
     }
 
-    /** The first file that is not complete; empty when all are there. */
+    /** Returns the first incomplete file, or empty if all files are complete. */
     public Optional<SnapshotFile> next() {
         return Optional.ofNullable(missing.peek());
     }
 
-    /** Bytes that are still to come. */
+    /** Returns the number of bytes not yet received. */
     public long missingBytes() {
         return missing.stream().mapToLong(SnapshotFile::length).sum() - position;
     }
 
     /**
-     * Takes bytes of the file that {@link #next} names. With its last byte the file is checked, forced, and complete.
+     * Writes bytes to the file returned by {@link #next}. After its last byte, the file is verified, fsynced and marked
+     * complete.
      *
-     * @param at position in the file: where the last write to it ended, or 0 to begin anew
-     * @throws CorruptRunException the position does not fit, or at the end the CRC: the file begins anew
-     * @throws IllegalStateException all files are complete
+     * @param at the position in the file: the end of the previous write, or 0 to start over
+     * @throws CorruptRunException if the position or the final CRC is wrong; the file must be sent again from the
+     *     start
+     * @throws IllegalStateException if all files are complete
      */
     public void write(long at, ByteBuffer bytes) throws IOException {
         SnapshotFile file = next().orElseThrow(() -> new IllegalStateException("all files are complete"));
@@ -119,7 +121,7 @@ public final class SnapshotInstall implements AutoCloseable {
         }
         if (part == null || at != position || bytes.remaining() > file.length() - at) {
             abandonPart();
-            throw new CorruptRunException(bytes.remaining() + " bytes at " + at + " do not fit into " + file);
+            throw new CorruptRunException(bytes.remaining() + " bytes at position " + at + " are out of sequence or out of range for " + file);
         }
         crc.update(bytes.duplicate());
         position += bytes.remaining();
@@ -162,7 +164,7 @@ public final class SnapshotInstall implements AutoCloseable {
         }
         abandonPart();
         if (!good) {
-            throw new CorruptRunException(file.name() + " arrived with a wrong CRC");
+            throw new CorruptRunException(file.name() + " was received with a CRC mismatch");
         }
         Files.move(partOf(file), place.copy().resolve(file.name()), StandardCopyOption.ATOMIC_MOVE);
         missing.remove();
@@ -170,10 +172,10 @@ public final class SnapshotInstall implements AutoCloseable {
     }
 
     /**
-     * Puts the copy in the place of the shard's log, whose old files are removed. A crash leaves the old log or the new one. The
-     * shard must not be open; open it afterwards.
+     * Replaces the shard's log with the copy and deletes the old files. A crash leaves either the old or the new log.
+     * The shard must be closed; open it afterward.
      *
-     * @throws IllegalStateException the shard is open, or files are missing
+     * @throws IllegalStateException if the shard is open or files are missing
      */
     public void finish() throws IOException {
         if (!missing.isEmpty() || finished) {
@@ -184,7 +186,7 @@ public final class SnapshotInstall implements AutoCloseable {
         finished = true;
     }
 
-    /** Gives up, and removes what was copied. */
+    /** Aborts the install and deletes the copied files. */
     public void discard() throws IOException {
         close();
         if (!finished) {
@@ -192,7 +194,7 @@ public final class SnapshotInstall implements AutoCloseable {
         }
     }
 
-    /** Stops; what is complete is kept for the next install. */
+    /** Stops the install and keeps the complete files for the next one. */
     @Override
     public void close() throws IOException {
         abandonPart();

@@ -3,17 +3,17 @@ package io.braid.log.copy;
 import java.util.List;
 
 /**
- * What a snapshot of a shard's log consists of.
+ * The contents of a snapshot of a shard's log.
  *
- * @param endLsn where the log goes on once the snapshot is installed
- * @param files in the order in which they should be copied
+ * @param endLsn the log's next LSN after the snapshot is installed
+ * @param files the files in the order in which they should be copied
  */
 public record SnapshotManifest(long endLsn, List<SnapshotFile> files) {
     public SnapshotManifest {
         files = List.copyOf(files);
     }
 
-    /** Bytes of all files. */
+    /** Returns the total size of the files. */
     public long bytes() {
         return files.stream().mapToLong(SnapshotFile::length).sum();
     }

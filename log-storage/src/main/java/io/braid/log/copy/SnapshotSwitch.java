@@ -8,24 +8,24 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * Switches a shard's directory for a copy that lies beside it. The copy counts from the moment its marker is forced; what is left to
- * do then, renaming and removing, can be done again after a crash. Immutable.
+ * Replaces a shard's directory with a sibling copy. The copy takes effect when its marker is fsynced; the remaining
+ * renames and deletions can be repeated after a crash. Immutable.
  *
  * <pre>
- * shards/ID            the log; with the marker file {@code installed} until the old one is gone
- * shards/ID.install    the copy while it is made; with the marker once it is whole
- * shards/ID.replaced   the old log, to be removed
+ * shards/ID            the log; contains the marker file {@code installed} until the old log is deleted
+ * shards/ID.install    the copy in progress; contains the marker once it is complete
+ * shards/ID.replaced   the old log, to be deleted
  * </pre>
  *
- * @param shards directory of the shards
- * @param shard id
+ * @param shards the parent directory of the shards
+ * @param shard the shard id
  */
 public record SnapshotSwitch(Path shards, int shard) {
     private static final String COPY_SUFFIX = ".install";
     private static final String OLD_SUFFIX = ".replaced";
     private static final String MARKER = "installed";
 
-    /** Where the copy is made. */
+    /** Returns the directory of the copy in progress. */
     Path copy() {
         return shards.resolve(shard + COPY_SUFFIX);
     }
@@ -38,7 +38,7 @@ public record SnapshotSwitch(Path shards, int shard) {
         return shards.resolve(shard + OLD_SUFFIX);
     }
 
-    /** Makes the copy, which is whole, the log. */
+    /** Replaces the log with the completed copy. */
     void commit(FileStep step) throws IOException {
         DurableFiles.force(copy());
         DurableFiles.force(shards);
@@ -64,7 +64,10 @@ public record SnapshotSwitch(Path shards, int shard) {
         }
     }
 
-    /** Removes the log, and a copy that is being made. After a crash it is all there, or goes when the directory is opened. */
+    /**
+     * Deletes the log and any copy in progress. After a crash, the log is either intact or deleted when the directory
+     * is opened.
+     */
     public void drop(FileStep step) throws IOException {
         delete(copy(), step);
         delete(old(), step);
@@ -76,7 +79,7 @@ public record SnapshotSwitch(Path shards, int shard) {
         }
     }
 
-    /** Finishes what a crash has interrupted. */
+    /** Completes the switches and deletions that a crash interrupted. */
     public static void recover(Path shards) throws IOException {
         for (Path path : DurableFiles.list(shards)) {
             String name = path.getFileName().toString();
@@ -89,7 +92,7 @@ public record SnapshotSwitch(Path shards, int shard) {
         }
     }
 
-    /** Removes a directory with the files in it, if it is there. */
+    /** Deletes a directory recursively if it exists. */
     static void delete(Path directory, FileStep step) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;

@@ -1,5 +1,5 @@
 /**
- * Copies of a whole log for a follower that is too far behind: {@link io.braid.log.copy.LogSnapshot} gives the files out, {@link
- * io.braid.log.copy.SnapshotInstall} takes them. Open to other modules.
+ * Copies an entire log to a follower that is too far behind: {@link io.braid.log.copy.LogSnapshot} serves the files and
+ * {@link io.braid.log.copy.SnapshotInstall} receives them. Other modules may use this package.
  */
 package io.braid.log.copy;

@@ -12,17 +12,17 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Small property files that say whether they are whole: the value of {@code crc} is the CRC32C, in 8 hex digits, of the other
- * properties as lines {@code key=value\n} in the order of their keys. A file without it (of an older version) counts as whole.
- * Stateless.
+ * Reads and writes small checksummed property files. The value of {@code crc} is the CRC32C, as 8 hex digits, of the
+ * other properties formatted as {@code key=value\n} lines in key order. A file without it, written by an older version,
+ * is considered intact. Stateless.
  */
 public final class CheckedProperties {
-    /** Key of the checksum. */
+    /** The key of the checksum property. */
     public static final String CRC = "crc";
 
     private CheckedProperties() {}
 
-    /** What a file says; empty when it is damaged. */
+    /** Returns the properties in a file, or empty if the file is corrupt. */
     public static Optional<Properties> read(Path file) throws IOException {
         Properties properties = new Properties();
         try {
@@ -35,7 +35,7 @@ public final class CheckedProperties {
         return whole ? Optional.of(properties) : Optional.empty();
     }
 
-    /** Writes a file so that it is there whole or not at all. */
+    /** Writes a file atomically. */
     public static void write(Path file, Map<String, String> values) throws IOException {
         Properties properties = new Properties();
         properties.putAll(values);

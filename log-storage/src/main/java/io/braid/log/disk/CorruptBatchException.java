@@ -2,7 +2,10 @@ package io.braid.log.disk;
 
 import java.io.IOException;
 
-/** Bytes on disk are not the batch that the index says is there. They are not served; reading again does not help. */
+/**
+ * Thrown when the bytes on disk are not the batch that the index points to. The bytes are not served, and retrying does
+ * not help.
+ */
 public final class CorruptBatchException extends IOException {
     private static final long serialVersionUID = 1L;
 

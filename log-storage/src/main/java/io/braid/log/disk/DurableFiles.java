@@ -12,11 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes of the file system that survive a power cut. Stateless; blocks. */
+/** File system operations that survive a power failure. Stateless; all methods block. */
 public final class DurableFiles {
     private DurableFiles() {}
 
-    /** Writes a small text file so that it is there whole or not at all. */
+    /** Writes a small text file atomically. */
     public static void writeAtomically(Path file, String text) throws IOException {
         Path making = file.resolveSibling(file.getFileName() + ".tmp");
         Files.write(making, text.getBytes(StandardCharsets.ISO_8859_1));
@@ -25,14 +25,14 @@ public final class DurableFiles {
         force(file.getParent());
     }
 
-    /** Forces a file or a directory. */
+    /** Fsyncs a file or directory. */
     public static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** What is in a directory; nothing when it does not exist. */
+    /** Lists a directory. Returns an empty list if it does not exist. */
     public static List<Path> list(Path directory) throws IOException {
         List<Path> paths = new ArrayList<>();
         if (Files.isDirectory(directory)) {

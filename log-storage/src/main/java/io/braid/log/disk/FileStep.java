@@ -2,7 +2,7 @@ package io.braid.log.disk;
 
 import java.io.IOException;
 
-/** Told after each change of the file system; a test may end it there. */
+/** Called after each file system change, so that a test can simulate a crash at that point. */
 public interface FileStep {
     FileStep NONE = () -> {};
 

@@ -2,7 +2,10 @@ package io.braid.log.disk;
 
 import java.io.IOException;
 
-/** There is no space for an append. Nothing of it was written; it may be retried when space has returned. */
+/**
+ * Thrown when there is no disk space for an append. Nothing was written, and the append may be retried once space is
+ * available.
+ */
 public final class LogFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

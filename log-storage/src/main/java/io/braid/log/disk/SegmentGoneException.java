@@ -2,7 +2,7 @@ package io.braid.log.disk;
 
 import java.io.IOException;
 
-/** The segment a view pointed to was deleted or rewritten meanwhile: take a new view and try again. */
+/** Thrown when a view refers to a segment that has since been deleted or rewritten. Retry with a new view. */
 public final class SegmentGoneException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,5 @@
 /**
- * What the disk means to whoever uses a log: forcing ({@link io.braid.log.disk.LogFlusher}), what can go wrong, and small files that survive a
- * power cut ({@link io.braid.log.disk.CheckedProperties}). Open to other modules.
+ * Disk primitives: flushing ({@link io.braid.log.disk.LogFlusher}), storage exceptions, and small files that survive a
+ * power failure ({@link io.braid.log.disk.CheckedProperties}). Other modules may use this package.
  */
 package io.braid.log.disk;

@@ -1,6 +1,6 @@
 package io.braid.log.entry;
 
-/** Hears what the entries of a run are while they are applied, in order. Called on the shard thread. */
+/** Receives the entries of a replicated run, in order, as they are applied. Called on the shard thread. */
 public interface AppliedEntries {
     AppliedEntries NONE = new AppliedEntries() {
         @Override
@@ -13,12 +13,14 @@ public interface AppliedEntries {
         public void onTopicDeleted(long lsn, long topicIdMsb, long topicIdLsb) {}
     };
 
-    /** A batch was applied: it moved the partition's log end from {@code startOffset} to {@code endOffset}. */
+    /**
+     * Called after a batch has advanced the partition's log end offset from {@code startOffset} to {@code endOffset}.
+     */
     void onBatch(long lsn, int row, long startOffset, long endOffset, int bytes);
 
-    /** A log start is about to be moved. */
+    /** Called before a partition's log start offset is advanced. */
     void onLogStart(long lsn, long topicIdMsb, long topicIdLsb, int partition, long logStart);
 
-    /** A topic's rows are about to be removed. */
+    /** Called before a topic's rows are removed. */
     void onTopicDeleted(long lsn, long topicIdMsb, long topicIdLsb);
 }

@@ -2,7 +2,10 @@ package io.braid.log.entry;
 
 import java.io.IOException;
 
-/** A run of entries from another replica does not fit or is damaged: nothing of it was appended; ask for it again. */
+/**
+ * Thrown when a run of entries from another replica is corrupt or does not follow the log's end. Nothing was appended;
+ * fetch the run again.
+ */
 public final class CorruptRunException extends IOException {
     private static final long serialVersionUID = 1L;
 

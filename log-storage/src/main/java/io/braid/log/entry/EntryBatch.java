@@ -7,8 +7,8 @@ import java.util.Arrays;
 /** Entries to be appended together, in order. Reusable; owned by the shard thread. */
 public final class EntryBatch {
     /**
-     * Largest record batch that a log takes, in bytes. An answer of 128 MiB, the most that brokers take from each other and that Braid's clients
-     * read, has room for it and for what else is in the answer.
+     * The maximum size of a record batch in bytes. It leaves room for the other fields in a response of 128 MiB, the
+     * largest that brokers and Braid's clients accept.
      */
     public static final int MAX_BATCH_BYTES = 120 << 20;
 
@@ -30,7 +30,7 @@ public final class EntryBatch {
     private long nextLsn;
     private boolean counts;
 
-    /** Makes it empty and lets go of the buffers. */
+    /** Removes all entries and drops the references to their buffers. */
     public void clear() {
         Arrays.fill(payloads, 0, size, null);
         size = 0;
@@ -38,31 +38,32 @@ public final class EntryBatch {
         bytes = 0;
     }
 
-    /** Number of entries. */
     public int size() {
         return size;
     }
 
-    /** Bytes they will take in the log, headers included. */
+    /** Returns the size of the entries in the log, including headers. */
     public long bytes() {
         return bytes;
     }
 
     /**
-     * Adds a record batch. Next offset, producer state and timestamps are derived from its header at the append.
+     * Adds a record batch. The append derives the next offset, producer state and timestamps from its header.
      *
-     * @param partitionRow row of the partition in the log's table of partitions
+     * @param partitionRow the partition's row in the log's partition table
      * @param leaderEpoch the shard's leader epoch
-     * @param v2Batch exactly one v2 batch between position and limit, direct or heap, big-endian, base offset and leader
-     *     epoch already set; not copied: it must stay valid and unchanged until the append has returned
-     * @throws IllegalArgumentException when the buffer does not hold exactly one batch, or one above {@link #MAX_BATCH_BYTES}
+     * @param v2Batch exactly one v2 batch between position and limit, in a big-endian direct or heap buffer, with
+     *     base offset and leader epoch already set; it is not copied and must remain valid and unchanged until the
+     *     append returns
+     * @throws IllegalArgumentException if the buffer does not hold exactly one batch, or the batch exceeds
+     *     {@link #MAX_BATCH_BYTES}
      */
     public void addBatch(int partitionRow, int leaderEpoch, ByteBuffer v2Batch) {
         int at = v2Batch.position();
         if (v2Batch.remaining() < BatchHeader.SIZE
                 || BatchHeader.magic(v2Batch, at) != BatchHeader.MAGIC
                 || BatchHeader.sizeInBytes(v2Batch, at) != v2Batch.remaining()) {
-            throw new IllegalArgumentException("not one record batch of format v2: " + v2Batch.remaining() + " bytes");
+            throw new IllegalArgumentException("the buffer of " + v2Batch.remaining() + " bytes does not hold exactly one v2 record batch");
         }
         if (v2Batch.remaining() > MAX_BATCH_BYTES) {
             throw new IllegalArgumentException("a batch of " + v2Batch.remaining() + " bytes is too large for a log");
@@ -73,7 +74,10 @@ public final class EntryBatch {
         batches++;
     }
 
-    /** Adds a move of a partition's log start. It changes nothing when the log start is already beyond it. */
+    /**
+     * Adds an entry that advances a partition's log start offset. It has no effect if the log start offset is already
+     * higher.
+     */
     public void addLogStart(long idMsb, long idLsb, int partition, int leaderEpoch, long newLogStart) {
         int i = add(EntryType.LOG_START, leaderEpoch, NO_PAYLOAD);
         idMsbs[i] = idMsb;
@@ -82,7 +86,7 @@ public final class EntryBatch {
         offsets[i] = newLogStart;
     }
 
-    /** Adds the deletion of a topic: its partitions lose their rows, its batches are dead. */
+    /** Adds a topic deletion, which removes the rows of its partitions and makes its batches dead. */
     public void addTopicDeleted(long idMsb, long idLsb, int leaderEpoch) {
         int i = add(EntryType.TOPIC_DELETED, leaderEpoch, NO_PAYLOAD);
         idMsbs[i] = idMsb;
@@ -94,7 +98,7 @@ public final class EntryBatch {
         add(EntryType.EPOCH_START, leaderEpoch, NO_PAYLOAD);
     }
 
-    /** Adds a truncation to the LSN that the entry is written with. */
+    /** Adds a truncation to the entry's own LSN. */
     public void addTruncation(int leaderEpoch) {
         add(EntryType.TRUNCATION, leaderEpoch, NO_PAYLOAD);
     }
@@ -103,12 +107,12 @@ public final class EntryBatch {
         return batches;
     }
 
-    /** What entry {@code i} is, as {@link EntryType} numbers it. */
+    /** Returns the {@link EntryType} of entry {@code i}. */
     public byte type(int i) {
         return types[i];
     }
 
-    /** Row of a batch's partition, else -1. */
+    /** Returns the partition row of a batch, or -1 for other entries. */
     public int row(int i) {
         return rows[i];
     }
@@ -129,7 +133,7 @@ public final class EntryBatch {
         return idLsbs[i];
     }
 
-    /** Base offset of a batch, new log start of a log-start entry, else 0. */
+    /** Returns the base offset of a batch, the new offset of a log start entry, or 0 for other entries. */
     public long offset(int i) {
         return offsets[i];
     }
@@ -143,9 +147,9 @@ public final class EntryBatch {
     }
 
     /**
-     * Gives the entries their LSNs; the log does it before it writes.
+     * Assigns the LSNs. The log calls this before writing.
      *
-     * @param countsRecords whether the entries count their records: a batch takes an LSN for each of its offsets
+     * @param countsRecords whether a batch uses one LSN for each of its offsets
      */
     public void number(long firstLsn, boolean countsRecords) {
         counts = countsRecords;
@@ -158,22 +162,22 @@ public final class EntryBatch {
         }
     }
 
-    /** LSN of entry {@code i}, once it was appended; after {@link #clear} too, until others are. */
+    /** Returns the LSN of entry {@code i} after the append. The value survives {@link #clear} until the next append. */
     public long lsn(int i) {
         return lsns[i];
     }
 
-    /** LSN of what follows entry {@code i}, as {@link #lsn}. */
+    /** Returns the LSN that follows entry {@code i}. */
     public long nextLsn(int i) {
         return i + 1 < size ? lsns[i + 1] : nextLsn;
     }
 
-    /** Whether they were numbered as entries that count their records. */
+    /** Returns whether the entries were numbered with one LSN per offset. */
     public boolean counts() {
         return counts;
     }
 
-    /** Fills in the key of a batch's partition; the log does it before it writes. */
+    /** Sets the topic id and partition of a batch. The log calls this before writing. */
     public void key(int i, long idMsb, long idLsb, int partition) {
         idMsbs[i] = idMsb;
         idLsbs[i] = idLsb;

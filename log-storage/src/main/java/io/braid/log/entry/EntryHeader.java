@@ -5,37 +5,39 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The header before each entry's payload, big-endian, at a multiple of 4 in the segment's file.
+ * The header that precedes each entry's payload. It is big-endian and 4-byte aligned in the segment file.
  *
  * <pre>
- *  0 CRC32C          uint32  of the rest of the header, the tagged fields, and the payload (of a batch its first 21 bytes)
- *  4 format version  int8    1, or 2 of an entry that counts its records
- *  5 type            int8    {@link EntryType}
- *  6 tagged length   uint16  bytes of tagged fields between header and payload
- *  8 LSN             int64   the next entry's is greater by one; after a batch that counts its records, by as many offsets as that has
- * 16 leader epoch    int32
- * 20 payload length  int32
- * 24 topic id        16 bytes, zero where there is none
- * 40 partition       int32
- * 44 log tag         int32   random per shard log: client bytes that look like an entry are not taken for one
- * 48 base offset     int64   of a batch; of a log-start entry the new log start
- * 56 forced segment  int32   \ every byte of the log before this position was on disk when the entry was written;
- * 60 forced position uint32  / evidence by which recovery tells damage from an unsynced tail
+ *  0 CRC32C           uint32  covers the rest of the header, the tagged fields and the payload (first 21 bytes of a batch)
+ *  4 format version   int8    1, or 2 if the entry uses one LSN per offset
+ *  5 type             int8    {@link EntryType}
+ *  6 tagged length    uint16  size of the tagged fields between header and payload
+ *  8 LSN              int64   the next entry's LSN is greater by one, or by the number of offsets after a version 2 batch
+ * 16 leader epoch     int32
+ * 20 payload length   int32
+ * 24 topic id         16 bytes, zero if the entry has no topic
+ * 40 partition        int32
+ * 44 log tag          int32   random per shard log, so that client data cannot be mistaken for an entry
+ * 48 base offset      int64   the batch's base offset, or the new offset of a log start entry
+ * 56 flushed segment  int32   \ the log was on disk up to this position when the entry was written;
+ * 60 flushed position uint32  / recovery uses it to distinguish corruption from an unflushed tail
  * </pre>
  *
- * <p>The rest of a batch is covered by its own CRC. Stateless.
+ * <p>The rest of a batch is covered by the batch's own CRC. Stateless.
  */
 public final class EntryHeader {
     public static final int SIZE = 64;
 
-    /** Bytes of an entry without tagged fields that tell where it leads, its batch's header included. */
+    /**
+     * The size of the entry header plus the batch header, without tagged fields. These bytes determine the next LSN.
+     */
     public static final int HEADERS_SIZE = SIZE + BatchHeader.SIZE;
 
     private static final byte VERSION = 1;
-    /** From here on a batch takes an LSN for each of its offsets. */
+    /** The version in which a batch uses one LSN for each of its offsets. */
     private static final byte COUNTING_VERSION = 2;
 
-    /** Entries start at multiples of this; zeros fill up the space between. */
+    /** Entries start at multiples of this value and are padded with zeros. */
     public static final int ALIGNMENT = 4;
 
     private static final int VERSION_AT = 4;
@@ -53,7 +55,7 @@ public final class EntryHeader {
 
     private EntryHeader() {}
 
-    /** Bytes an entry without tagged fields takes in a document, padding included. */
+    /** Returns the size in a document of an entry without tagged fields, including padding. */
     public static int entryBytes(int payloadLength) {
         return align(SIZE + payloadLength);
     }
@@ -67,9 +69,10 @@ public final class EntryHeader {
     }
 
     /**
-     * Writes the header of an entry without tagged fields at {@code at}; its CRC is set from {@code payload}'s bytes.
+     * Writes the header of an entry without tagged fields at {@code at}, including the CRC over the header and
+     * {@code payload}.
      *
-     * @param counts whether the entry counts its records
+     * @param counts whether the entry uses one LSN per offset
      */
     public static void write(
             ByteBuffer target,
@@ -105,8 +108,8 @@ public final class EntryHeader {
     }
 
     /**
-     * Makes an entry that another log wrote one of this log: tag and forced place, and the CRC that follows from them. What the
-     * CRC covers must be in the buffer.
+     * Sets this log's tag and flushed position in an entry from another log, and recomputes the CRC. The buffer must
+     * hold all bytes that the CRC covers.
      */
     static void restamp(ByteBuffer target, int at, int logTag, long forced, CRC32C crc) {
         target.putInt(at + LOG_TAG, logTag);
@@ -116,12 +119,12 @@ public final class EntryHeader {
         target.putInt(at, (int) crc.getValue());
     }
 
-    /** Whether the buffer holds at {@code at} the plausible start of an entry of this log: cheap, no CRC. */
+    /** Returns whether an entry of this log could start at {@code at}. A cheap check that skips the CRC. */
     static boolean plausible(ByteBuffer buffer, int at, int logTag) {
         return buffer.getInt(at + LOG_TAG) == logTag && plausible(buffer, at);
     }
 
-    /** As above, for an entry of any log. */
+    /** Returns whether an entry of any log could start at {@code at}. A cheap check that skips the CRC. */
     public static boolean plausible(ByteBuffer buffer, int at) {
         return buffer.get(at + VERSION_AT) >= VERSION
                 && buffer.get(at + VERSION_AT) <= COUNTING_VERSION
@@ -129,14 +132,14 @@ public final class EntryHeader {
                 && payloadLength(buffer, at) >= minPayload(type(buffer, at));
     }
 
-    /** Whether the header's CRC fits; what it covers of the payload must be in the buffer. */
+    /** Returns whether the header's CRC is valid. The buffer must hold the covered part of the payload. */
     public static boolean verifyCrc(ByteBuffer buffer, int at, CRC32C crc) {
         crc.reset();
         update(crc, buffer, at + VERSION_AT, crcCoverage(buffer, at) - VERSION_AT);
         return buffer.getInt(at) == (int) crc.getValue();
     }
 
-    /** Bytes from the header's start that its CRC needs. */
+    /** Returns the number of bytes, from the start of the header, needed to verify its CRC. */
     public static int crcCoverage(ByteBuffer buffer, int at) {
         return SIZE + taggedLength(buffer, at) + coveredPayload(type(buffer, at), payloadLength(buffer, at));
     }
@@ -149,7 +152,7 @@ public final class EntryHeader {
         return buffer.getShort(at + TAGGED_LENGTH) & 0xffff;
     }
 
-    /** Where the payload begins. */
+    /** Returns the start position of the payload. */
     public static int payload(ByteBuffer buffer, int at) {
         return at + SIZE + taggedLength(buffer, at);
     }
@@ -158,12 +161,15 @@ public final class EntryHeader {
         return buffer.getLong(at + LSN);
     }
 
-    /** Whether the entry, if it is a batch, takes an LSN for each of its offsets. */
+    /** Returns whether the entry, if it is a batch, uses one LSN for each of its offsets. */
     public static boolean counts(ByteBuffer buffer, int at) {
         return buffer.get(at + VERSION_AT) == COUNTING_VERSION;
     }
 
-    /** LSN of the entry that follows this one. Of a batch, its header must be in the buffer too: {@link #HEADERS_SIZE} bytes in all. */
+    /**
+     * Returns the LSN of the following entry. For a batch, the buffer must also hold the batch header,
+     * {@link #HEADERS_SIZE} bytes in total.
+     */
     public static long nextLsn(ByteBuffer buffer, int at) {
         byte type = type(buffer, at);
         return type == EntryType.BATCH
@@ -171,12 +177,12 @@ public final class EntryHeader {
                 : lsn(buffer, at) + lsns(type);
     }
 
-    /** How many LSNs an entry takes that is no batch. */
+    /** Returns the number of LSNs used by an entry that is not a batch. */
     static int lsns(byte type) {
         return type == EntryType.TRUNCATION ? 0 : 1;
     }
 
-    /** How many LSNs the entry of a batch takes. */
+    /** Returns the number of LSNs used by a batch entry. */
     static long lsns(boolean counts, ByteBuffer buffer, int batch) {
         return counts ? Math.max(0, BatchHeader.lastOffsetDelta(buffer, batch)) + 1L : 1;
     }
@@ -201,7 +207,7 @@ public final class EntryHeader {
         return buffer.getInt(at + PARTITION);
     }
 
-    /** The tag of the log that the entry belongs to. */
+    /** Returns the tag of the log that the entry belongs to. */
     public static int logTag(ByteBuffer buffer, int at) {
         return buffer.getInt(at + LOG_TAG);
     }
@@ -210,7 +216,7 @@ public final class EntryHeader {
         return buffer.getLong(at + BASE_OFFSET);
     }
 
-    /** Segment and position below which all was forced, as a {@link LogPosition}. */
+    /** Returns the {@link LogPosition} below which the log had been flushed when the entry was written. */
     public static long forced(ByteBuffer buffer, int at) {
         return buffer.getLong(at + FORCED);
     }

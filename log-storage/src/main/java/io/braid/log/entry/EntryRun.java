@@ -7,18 +7,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Consecutive entries of a shard's log on their way to a follower: a piece of a segment's file as it is stored. It begins with
- * the frame of a document; frames of Chronicle's own may stand between; it ends where an entry, padding included, ends, which may
- * be before its document does. The headers carry the tag and the forced place of the log they come from.
+ * Consecutive entries of a shard's log to be sent to a follower, as a verbatim range of a segment file. The range
+ * starts with a document's frame header and may contain Chronicle's metadata frames. It ends after an entry and its
+ * padding, possibly in the middle of a document. The headers carry the tag and flushed position of the source log.
  *
- * <p>Whoever gets it owns its parts, and releases it or hands {@link #entries} to a reply, once. Owned by one thread at a time.
+ * <p>The receiver owns the parts and must either release the run or pass {@link #entries} to a response, exactly once.
+ * Owned by one thread at a time.
  *
- * @param firstLsn of the first entry
- * @param endLsn exclusive; equal to {@code firstLsn} when there is nothing
- * @param entries in memory, or ranges of files
+ * @param firstLsn the LSN of the first entry
+ * @param endLsn the exclusive end LSN; equals {@code firstLsn} if the run is empty
+ * @param entries the bytes, in memory or as file ranges
  */
 public record EntryRun(long firstLsn, long endLsn, FetchedRecords entries) {
-    /** Nothing from {@code lsn} on. */
+    /** Returns an empty run at {@code lsn}. */
     public static EntryRun empty(long lsn) {
         return new EntryRun(lsn, lsn, FetchedRecords.EMPTY);
     }
@@ -31,12 +32,12 @@ public record EntryRun(long firstLsn, long endLsn, FetchedRecords entries) {
         return entries.sizeInBytes();
     }
 
-    /** Gives back the parts; for a run that is dropped before it reaches the network. */
+    /** Releases the parts of a run that will not be sent. */
     public void release() {
         entries.release();
     }
 
-    /** The bytes in a heap buffer of their own, read where they are ranges of files; releases the run. */
+    /** Copies the bytes into a new heap buffer, reading file ranges as needed, and releases the run. */
     public ByteBuffer takeBytes() throws IOException {
         try {
             ByteBuffer out = ByteBuffer.allocate(sizeInBytes());

@@ -8,21 +8,24 @@ import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 
 /**
- * Walks the entries of a segment's file over Chronicle's raw frames, checking every CRC, and finds the next good entry after
- * damage. A frame is a 4-byte little-endian header at a multiple of 4 (30 bits of length, bit 30: Chronicle's own data,
- * bit 31: not complete, 0xC0000000: end of file, 0: nothing more yet), then its bytes. Owned by one thread; blocks.
+ * Iterates over the entries of a segment file by parsing Chronicle's raw frames. Verifies every CRC and can search for
+ * the next valid entry after corruption.
+ *
+ * <p>A frame is a 4-byte aligned, 4-byte little-endian header followed by its data. The header holds the length in its
+ * low 30 bits; bit 30 marks Chronicle metadata, bit 31 an incomplete frame, 0xC0000000 the end of the file, and 0 space
+ * that has not been written yet. Owned by one thread; blocks.
  */
 public final class EntryScanner {
-    /** What {@link #next} came to. */
+    /** The outcome of {@link #next}. */
     public enum Step {
         ENTRY,
-        /** Nothing more was written here: a zero header, an end mark, an incomplete document, or the file's end. */
+        /** The end of the data: a zero header, an end mark, an incomplete document or the end of the file. */
         END,
-        /** What stands here is not the expected entry. */
+        /** The bytes at the current position are not the expected entry. */
         INVALID
     }
 
-    /** For {@link #next}: whatever entry comes. */
+    /** Makes {@link #next} accept any LSN. */
     public static final long ANY_LSN = -1;
 
     private static final int WINDOW_BYTES = 1 << 20;
@@ -32,7 +35,9 @@ public final class EntryScanner {
     private static final int NOT_COMPLETE = 0x8000_0000;
     private static final int LENGTH = 0x3fff_ffff;
 
-    /** A search for more entries gives up after so many zeros: what lies behind is preallocated and unused. */
+    /**
+     * A search stops after this many consecutive zero bytes, because the rest of the file is unused preallocated space.
+     */
     private static final long ZEROS_LIMIT = 1 << 20;
 
     private static final int END_MARK = 0xc000_0000;
@@ -45,20 +50,20 @@ public final class EntryScanner {
     private final CRC32C crc = new CRC32C();
 
     private ByteBuffer window;
-    /** For what does not fit into the window; null before it is needed. */
+    /** A buffer for the part of a batch that does not fit in the window; allocated lazily. */
     private ByteBuffer rest;
 
     private boolean holdsWhole;
     private long windowStart;
-    /** Where to look next: a frame header, or an entry when {@link #documentEnd} is beyond. */
+    /** The next position to read: a frame header, or an entry if it is before {@link #documentEnd}. */
     private long position;
 
     private long documentEnd = UNKNOWN;
-    /** Frame of the document that the walk has entered and come to no entry of yet. */
+    /** The frame position of the current document, until its first entry has been read. */
     private long documentStart = UNKNOWN;
 
     private long frameOfEntry = UNKNOWN;
-    /** After a search the frames are lost: an entry may follow directly. */
+    /** Set after a search, when frame boundaries are unknown and an entry may follow directly. */
     private boolean loose;
 
     private boolean atEndMark;
@@ -70,8 +75,10 @@ public final class EntryScanner {
     }
 
     /**
-     * @param position of the frame to begin with
-     * @param windowBytes read at a time
+     * Creates a scanner that starts in the middle of a file.
+     *
+     * @param position the position of the first frame
+     * @param windowBytes the size of each read
      */
     public EntryScanner(FileChannel channel, int logTag, long position, int windowBytes) throws IOException {
         this.window = ByteBuffer.allocateDirect(windowBytes).limit(0);
@@ -81,12 +88,12 @@ public final class EntryScanner {
         this.logTag = logTag;
     }
 
-    /** From now on {@link #buffer} holds all of an entry, however large. */
+    /** Makes {@link #buffer} hold each entry in full, regardless of its size. */
     public void holdWhole() {
         holdsWhole = true;
     }
 
-    /** Goes to the next entry, whose LSN must be {@code expectedLsn}, or anything when that is negative. */
+    /** Advances to the next entry, which must have {@code expectedLsn} unless that is negative. */
     public Step next(long expectedLsn) throws IOException {
         while (true) {
             if (documentEnd != UNKNOWN) {
@@ -106,7 +113,7 @@ public final class EntryScanner {
         }
     }
 
-    /** Steps into a data frame or over one of Chronicle's; null when the walk goes on. */
+    /** Enters a data frame or skips a metadata frame. Returns null if the scan should continue. */
     private Step enterFrame() throws IOException {
         int at = fill(position, FRAME_BYTES);
         if (at < 0) {
@@ -146,8 +153,8 @@ public final class EntryScanner {
     }
 
     /**
-     * Searches for a good entry with an LSN above {@code afterLsn} from where {@link #next} stopped. When there is one it is the
-     * current entry.
+     * Searches for a valid entry with an LSN above {@code afterLsn}, starting where {@link #next} stopped, and makes it
+     * the current entry.
      */
     public boolean search(long afterLsn) throws IOException {
         documentEnd = UNKNOWN;
@@ -174,7 +181,7 @@ public final class EntryScanner {
         return false;
     }
 
-    /** Whether a whole entry of this log with good CRCs stands at a position. */
+    /** Returns whether a complete entry of this log with valid CRCs starts at the position. */
     private boolean isEntry(long at, long expectedLsn) throws IOException {
         int i = fill(at, EntryHeader.SIZE);
         if (i < 0 || !EntryHeader.plausible(window, i, logTag)) {
@@ -198,7 +205,7 @@ public final class EntryScanner {
                 && (EntryHeader.type(window, i) != EntryType.BATCH || isBatch(i));
     }
 
-    /** As for any entry, but only the headers come into the window. */
+    /** Verifies a large batch while loading only its headers into the window. */
     private boolean isLargeBatch(long at, long length) throws IOException {
         int headers = EntryHeader.SIZE + EntryHeader.taggedLength(window, index(at)) + BatchHeader.SIZE;
         int i = at + length > size ? -1 : fill(at, headers);
@@ -245,47 +252,52 @@ public final class EntryScanner {
                 + Integer.toUnsignedLong(EntryHeader.payloadLength(window, i));
     }
 
-    /** Whether {@link #next} came to Chronicle's mark that the file is complete. */
+    /** Returns whether {@link #next} reached Chronicle's end-of-file mark. */
     public boolean atEndMark() {
         return atEndMark;
     }
 
-    /** Position of the current entry's header. */
+    /** Returns the position of the current entry's header. */
     public long entryPosition() {
         return entryPosition;
     }
 
-    /** Where the current entry's document ends; what is not known for sure after a search is where the entry ends. */
+    /**
+     * Returns the end of the current entry's document, or the end of the entry if the document is unknown after a
+     * search.
+     */
     public long documentEnd() {
         return documentEnd == UNKNOWN ? endPosition : documentEnd;
     }
 
-    /** Position of the frame of the document that the current entry is the first of, -1 when it is not, or that is not known. */
+    /** Returns the position of the document's frame if the current entry is known to be its first, otherwise -1. */
     public long frameOfEntry() {
         return frameOfEntry;
     }
 
-    /** Where the current entry, padding included, ends; 0 before the first. */
+    /** Returns the end of the current entry including padding, or 0 before the first entry. */
     public long endPosition() {
         return endPosition;
     }
 
-    /** Where {@link #next} stopped. */
+    /** Returns the position at which {@link #next} stopped. */
     public long position() {
         return position;
     }
 
-    /** The buffer that holds the current entry, of a large batch only the headers, until the next step. */
+    /**
+     * Returns the buffer that holds the current entry (only the headers of a large batch). Valid until the next step.
+     */
     public ByteBuffer buffer() {
         return window;
     }
 
-    /** Where in {@link #buffer} the current entry's header is. */
+    /** Returns the index of the current entry's header in {@link #buffer}. */
     public int header() {
         return index(entryPosition);
     }
 
-    /** Where in {@link #buffer} the current entry's payload is. */
+    /** Returns the index of the current entry's payload in {@link #buffer}. */
     public int payload() {
         int header = header();
         return header + EntryHeader.SIZE + EntryHeader.taggedLength(window, header);
@@ -295,7 +307,9 @@ public final class EntryScanner {
         return (int) (at - windowStart);
     }
 
-    /** Makes {@code length} bytes at {@code at} available; their index in the window, or -1 when the file ends before. */
+    /**
+     * Loads {@code length} bytes at {@code at} and returns their index in the window, or -1 if the file is too short.
+     */
     private int fill(long at, int length) throws IOException {
         if (at >= windowStart && at + length <= windowStart + window.limit()) {
             return index(at);

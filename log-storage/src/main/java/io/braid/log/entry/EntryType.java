@@ -1,27 +1,30 @@
 package io.braid.log.entry;
 
-/** Types of entries, as numbered on disk. Numbers are never reused. */
+/** The entry types as numbered on disk. Numbers are never reused. */
 public final class EntryType {
-    /** A record batch of format v2 as its payload. */
+    /** The payload is a v2 record batch. */
     public static final byte BATCH = 1;
 
-    /** Start of a leader epoch. */
+    /** The start of a leader epoch. */
     public static final byte EPOCH_START = 2;
 
-    /** A partition's log start moves to the base offset of the header. */
+    /** Advances a partition's log start offset to the header's base offset. */
     public static final byte LOG_START = 3;
 
-    /** A topic and all its data here are gone. */
+    /** Deletes a topic and all its data in this log. */
     public static final byte TOPIC_DELETED = 4;
 
-    /** First entry of a file: what earlier files hold from its LSN on is void; the next entry has this LSN again. */
+    /**
+     * Invalidates the entries of earlier files from this entry's LSN on. It is always first in its file, and the next
+     * entry reuses its LSN.
+     */
     public static final byte TRUNCATION = 5;
 
     private static final byte LAST = TRUNCATION;
 
     private EntryType() {}
 
-    /** The type's name for people. */
+    /** Returns the display name of the type. */
     public static String name(byte type) {
         return switch (type) {
             case BATCH -> "batch";

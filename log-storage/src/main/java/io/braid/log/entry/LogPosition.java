@@ -1,11 +1,11 @@
 package io.braid.log.entry;
 
 /**
- * A place in the physical log in one long: segment ordinal in the high half, position in its file in the low half. Longs
- * compare as the places do. Stateless.
+ * A physical log position packed into a long: the segment ordinal in the high half and the file position in the low
+ * half. Packed values compare in log order. Stateless.
  */
 public final class LogPosition {
-    /** Files end below this. */
+    /** The upper bound of a file position. */
     public static final long MAX_POSITION = 0xffff_ffffL;
 
     private LogPosition() {}

@@ -1,11 +1,11 @@
 package io.braid.log.entry;
 
 /**
- * Entries that had been forced and that recovery did not find. A replica with such a hole must not lead nor count as in sync: it
- * has to be repaired from another one.
+ * A range of flushed entries that recovery could not find. A replica with such a gap must not be leader or in sync
+ * until it has been repaired from another replica.
  *
- * @param fromLsn first lost entry
- * @param toLsn exclusive; equal to {@code fromLsn} when the log's end is lost and how much is not known
- * @param reason for people
+ * @param fromLsn the first lost LSN
+ * @param toLsn the exclusive end; equals {@code fromLsn} if an unknown amount was lost at the end of the log
+ * @param reason a human-readable explanation
  */
 public record LostEntries(long fromLsn, long toLsn, String reason) {}

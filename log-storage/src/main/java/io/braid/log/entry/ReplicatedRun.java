@@ -7,12 +7,12 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Entries from another replica that have been checked and are about to be appended as they are, in pieces: what a document of the
- * other log held is one piece. They go into one document, or several when they are many bytes: Chronicle does not expect a document
- * to be larger than what it maps at a time. Reusable; owned by the shard thread.
+ * Validated entries from another replica that are about to be appended verbatim. The entries of each source document
+ * form one contiguous piece. The pieces are written as one document, or as several if they are large, because Chronicle
+ * does not support documents larger than the chunk that it maps at a time. Reusable; owned by the shard thread.
  */
 public final class ReplicatedRun {
-    /** A document takes no further entry beyond so many bytes. */
+    /** The size beyond which no further entry is added to a document. */
     private static final int MAX_DOCUMENT_BYTES = 2 << 20;
 
     private final RunWalk walk = new RunWalk();
@@ -24,7 +24,7 @@ public final class ReplicatedRun {
     private int[] pieceStarts = new int[4];
     private int[] pieceEnds = new int[4];
     private int pieces;
-    /** First entry, first piece, and bytes of each document. */
+    /** The first entry, first piece and size of each document. */
     private int[] documentEntries = new int[4];
 
     private int[] documentPieces = new int[4];
@@ -34,10 +34,10 @@ public final class ReplicatedRun {
     private int entryBytes;
 
     /**
-     * Takes a run and checks all of it: header CRCs, LSNs from {@code nextLsn} on, epochs not going back from {@code lastEpoch},
-     * batch CRCs, offsets not going back.
+     * Loads and validates a run: header and batch CRCs must match, LSNs must continue from {@code nextLsn}, epochs must
+     * not fall below {@code lastEpoch}, and offsets must not decrease.
      *
-     * @throws CorruptRunException it must not be appended
+     * @throws CorruptRunException if the run must not be appended
      */
     public void take(ByteBuffer run, long nextLsn, int lastEpoch, PartitionTable partitions)
             throws CorruptRunException {
@@ -56,24 +56,23 @@ public final class ReplicatedRun {
             checkedTo = walk.position();
         }
         if (walk.position() != bytes.limit()) {
-            throw new CorruptRunException("the run is cut at " + checkedTo + " of " + bytes.limit());
+            throw new CorruptRunException("the run is truncated after " + checkedTo + " of " + bytes.limit() + " bytes");
         }
     }
 
     private void check(int header, long lsn, int lastEpoch, PartitionTable partitions) throws CorruptRunException {
         if (EntryHeader.lsn(bytes, header) != lsn) {
-            throw new CorruptRunException("entry " + EntryHeader.lsn(bytes, header) + " where " + lsn + " is expected");
+            throw new CorruptRunException("found LSN " + EntryHeader.lsn(bytes, header) + " but expected " + lsn);
         }
         byte type = EntryHeader.type(bytes, header);
         if (!EntryHeader.verifyCrc(bytes, header, crc)) {
-            throw new CorruptRunException("entry " + lsn + " has a wrong CRC");
+            throw new CorruptRunException("entry " + lsn + " has a CRC mismatch");
         }
         if (type == EntryType.TRUNCATION) {
             throw new CorruptRunException("entry " + lsn + " is a truncation");
         }
         if (EntryHeader.leaderEpoch(bytes, header) < lastEpoch) {
-            throw new CorruptRunException("entry " + lsn + " is of epoch " + EntryHeader.leaderEpoch(bytes, header)
-                    + " after epoch " + lastEpoch);
+            throw new CorruptRunException("entry " + lsn + " has epoch " + EntryHeader.leaderEpoch(bytes, header) + " after epoch " + lastEpoch);
         }
         if (type == EntryType.BATCH) {
             checkBatch(header, lsn, partitions);
@@ -90,15 +89,14 @@ public final class ReplicatedRun {
                 && BatchHeader.lastOffsetDelta(bytes, batch) >= 0
                 && BatchHeader.verifyCrc(bytes, batch, length);
         if (!good) {
-            throw new CorruptRunException("entry " + lsn + " has no good batch");
+            throw new CorruptRunException("entry " + lsn + " has a corrupt batch");
         }
         int row = partitions.find(
                 EntryHeader.topicIdMsb(bytes, header),
                 EntryHeader.topicIdLsb(bytes, header),
                 EntryHeader.partition(bytes, header));
         if (row >= 0 && baseOffset < partitions.nextOffset(row)) {
-            throw new CorruptRunException("entry " + lsn + " begins at offset " + baseOffset + ", the partition is at "
-                    + partitions.nextOffset(row));
+            throw new CorruptRunException("entry " + lsn + " starts at offset " + baseOffset + ", below the log end offset " + partitions.nextOffset(row));
         }
         batches++;
     }
@@ -139,14 +137,14 @@ public final class ReplicatedRun {
         documents++;
     }
 
-    /** Overwrites tag and forced place of the headers. */
+    /** Overwrites the log tag and flushed position in every header. */
     public void restamp(int logTag, long forced) {
         for (int i = 0; i < size; i++) {
             EntryHeader.restamp(bytes, headers[i], logTag, forced, crc);
         }
     }
 
-    /** Lets go of the buffer. */
+    /** Resets the run and drops the reference to its buffer. */
     public void clear() {
         bytes = ByteBuffer.allocate(0);
         size = 0;
@@ -156,7 +154,7 @@ public final class ReplicatedRun {
         entryBytes = 0;
     }
 
-    /** Number of entries. */
+    /** Returns the number of entries. */
     public int size() {
         return size;
     }
@@ -165,22 +163,21 @@ public final class ReplicatedRun {
         return batches;
     }
 
-    /** Bytes they will take in the log. */
+    /** Returns the space that the entries need in the log. */
     public int bytesInLog() {
         return entryBytes + documents * EntryHeader.SIZE;
     }
 
-    /** Number of documents to be written. */
+    /** Returns the number of documents to write. */
     public int documents() {
         return documents;
     }
 
-    /** First entry of a document. */
     public int firstEntry(int document) {
         return documentEntries[document];
     }
 
-    /** Exclusive. */
+    /** Returns the exclusive end of a document's entries. */
     public int endEntry(int document) {
         return document + 1 < documents ? documentEntries[document + 1] : size;
     }
@@ -189,27 +186,27 @@ public final class ReplicatedRun {
         return documentPieces[document];
     }
 
-    /** Exclusive. */
+    /** Returns the exclusive end of a document's pieces. */
     public int endPiece(int document) {
         return document + 1 < documents ? documentPieces[document + 1] : pieces;
     }
 
-    /** Bytes of a document's entries. */
+    /** Returns the total size of a document's entries. */
     public int documentBytes(int document) {
         return documentBytes[document];
     }
 
-    /** The buffer that the indexes below point into. */
+    /** Returns the buffer that header and piece positions refer to. */
     public ByteBuffer bytes() {
         return bytes;
     }
 
-    /** Where entry {@code i}'s header is. */
+    /** Returns the position of the header of entry {@code i}. */
     public int header(int i) {
         return headers[i];
     }
 
-    /** Bytes of entry {@code i}, padding included. */
+    /** Returns the size of entry {@code i}, including padding. */
     public int entryBytes(int i) {
         int header = headers[i];
         return EntryHeader.align(

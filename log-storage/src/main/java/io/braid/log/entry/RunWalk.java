@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Walks the entries of an {@link EntryRun} in a buffer: over the frames of documents, which {@link EntryScanner} describes, and
- * Chronicle's own. Checks lengths only. Owned by one thread.
+ * Iterates over the entries of an {@link EntryRun} in a buffer, skipping the document and metadata frames described in
+ * {@link EntryScanner}. Validates only lengths. Owned by one thread.
  */
 public final class RunWalk {
     public static final int FRAME_BYTES = 4;
@@ -21,9 +21,9 @@ public final class RunWalk {
     private int position;
 
     /**
-     * Begins at the start of a run.
+     * Starts at the beginning of a run.
      *
-     * @param bytes the run from index 0 to the limit, big-endian; may be cut anywhere
+     * @param bytes the run from index 0 to the limit, big-endian; it may be cut off anywhere
      */
     public void start(ByteBuffer bytes) {
         run = bytes;
@@ -33,15 +33,15 @@ public final class RunWalk {
         position = 0;
     }
 
-    /** The header of the frame before {@code length} bytes of entries, as Chronicle would write it. */
+    /** Writes Chronicle's frame header for {@code length} bytes of entries. */
     public static void putFrame(ByteBuffer target, int at, int length) {
         target.putInt(at, Integer.reverseBytes(length));
     }
 
     /**
-     * Goes to the next entry that is there whole, padding included; false when there is none.
+     * Advances to the next entry. Returns false if the buffer does not hold all of it, including padding.
      *
-     * @throws CorruptRunException what stands there is neither an entry nor a frame
+     * @throws CorruptRunException if the next bytes are neither an entry nor a frame
      */
     public boolean next() throws CorruptRunException {
         while (position >= documentEnd) {
@@ -54,7 +54,7 @@ public final class RunWalk {
         }
         long end = position + entryBytes();
         if (end > documentEnd) {
-            throw new CorruptRunException("an entry at " + position + " does not fit into its document");
+            throw new CorruptRunException("the entry at " + position + " extends past the end of its document");
         }
         if (end > size) {
             return false;
@@ -96,27 +96,30 @@ public final class RunWalk {
                 + EntryHeader.payloadLength(run, position));
     }
 
-    /** Where the current entry's header is. */
+    /** Returns the position of the current entry's header. */
     public int header() {
         return header;
     }
 
-    /** Where the current entry, padding included, ends; 0 before the first. */
+    /** Returns the end of the current entry including padding, or 0 before the first entry. */
     public int position() {
         return position;
     }
 
-    /** Where the current entry's document ends, which may lie beyond the buffer. */
+    /** Returns the end of the current entry's document, which may be beyond the buffer. */
     public long documentEnd() {
         return documentEnd;
     }
 
-    /** Whether the buffer holds the header of the entry that is next, which was cut. */
+    /** Returns whether the buffer holds the header of the next, incomplete entry. */
     public boolean hasNextHeader() {
         return position < documentEnd && position + EntryHeader.SIZE <= size;
     }
 
-    /** Bytes from the start to the end of the entry that is next, as far as the buffer tells; for an entry that was cut. */
+    /**
+     * Returns the buffer size needed to include the next, incomplete entry. This is an estimate if its header is
+     * missing.
+     */
     public long bytesNeeded() {
         return hasNextHeader()
                 ? EntryHeader.align((long) position

@@ -1,7 +1,9 @@
 /**
- * Entries: the units that a shard's log is made of, appended and replicated in order. {@link io.braid.log.entry.EntryHeader} has the format.
+ * Entries, the units that a shard's log appends and replicates in order. {@link io.braid.log.entry.EntryHeader}
+ * describes the format.
  *
- * <p>For other modules: {@link io.braid.log.entry.EntryBatch} (entries to be appended), {@link io.braid.log.entry.EntryRun} (entries on
- * their way to a follower), {@link io.braid.log.entry.AppliedEntries}. The rest reads and checks entries for the other packages of the log.
+ * <p>Other modules use {@link io.braid.log.entry.EntryBatch} (entries to append), {@link io.braid.log.entry.EntryRun}
+ * (entries sent to a follower) and {@link io.braid.log.entry.AppliedEntries}. The other classes read and validate
+ * entries within this module.
  */
 package io.braid.log.entry;

@@ -7,8 +7,8 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoField;
 
 /**
- * Names of segments' files while Chronicle writes to them. It wants them to be dates, so that of ordinal 6 is {@code 19700101-000006S.cq4}.
- * Stateless.
+ * The names of segment files while Chronicle writes to them. Chronicle requires date-based names, so ordinal 6 becomes
+ * {@code 19700101-000006S.cq4}. Stateless.
  */
 public final class ChronicleFiles {
     public static final String FILE_SUFFIX = ".cq4";
@@ -20,12 +20,12 @@ public final class ChronicleFiles {
 
     private ChronicleFiles() {}
 
-    /** File name, without suffix, of a segment while Chronicle has it. */
+    /** Returns Chronicle's file name for a segment, without the suffix. */
     public static String name(int segment) {
         return NAMES.format(Instant.ofEpochSecond(segment));
     }
 
-    /** The segment of a Chronicle file, or -1 when the name is no such file's. */
+    /** Returns the segment ordinal of a Chronicle file name, or -1 for any other name. */
     static int segmentOf(String fileName) {
         if (!fileName.endsWith(FILE_SUFFIX)) {
             return -1;

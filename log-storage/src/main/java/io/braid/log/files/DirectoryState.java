@@ -11,15 +11,15 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
 /**
- * What the logs of a directory share: its settings, its free space with a reserve, and whether it has failed. Thread-safe.
+ * The state shared by the logs of a directory: settings, free and reserved disk space, and failure status. Thread-safe.
  */
 public final class DirectoryState {
-    /** Says which directory it is; gone when the directory is. */
+    /** The file that identifies the directory. If it is missing, the directory is considered lost. */
     public static final String PROPERTIES_FILE = "directory.properties";
 
     private static final String RESERVE_FILE = "reserve";
 
-    /** Space kept for what frees space: a small segment for deletions, and a checkpoint. */
+    /** Disk space reserved for operations that free space: a small segment for deletions, and a checkpoint. */
     private static final long RESERVE_BYTES = 4 << 20;
 
     private final Path path;
@@ -41,7 +41,7 @@ public final class DirectoryState {
         return path;
     }
 
-    /** The settings as they are now. */
+    /** Returns the current settings. */
     public LogConfig config() {
         return config;
     }
@@ -50,31 +50,34 @@ public final class DirectoryState {
         config = change.apply(config);
     }
 
-    /** Whether so many more bytes may be written. */
+    /** Returns whether the given number of bytes can be written without falling below the minimum free space. */
     public boolean hasSpace(long bytes) throws IOException {
         return store.getUsableSpace() - bytes >= config.minFreeBytes();
     }
 
-    /** Bytes that may be written before the disk is full. */
+    /** Returns the number of bytes that can be written before the disk is full. */
     public long usableSpace() throws IOException {
         return store.getUsableSpace();
     }
 
-    /** False while space is short or after the directory has failed. Any thread, cheap. */
+    /** Returns false while disk space is low or after the directory has failed. Cheap; any thread. */
     public boolean writable() {
         return spaceLeft && !failed;
     }
 
-    /** Whether an I/O error has made the directory unusable until the node is restarted. */
+    /** Returns whether an I/O error has made the directory unusable until the node restarts. */
     public boolean failed() {
         return failed;
     }
 
-    /** Looks at the free space. Call it about every second from a background thread; a few microseconds. */
+    /**
+     * Checks the free disk space, which takes a few microseconds. Call this about once per second from a background
+     * thread.
+     */
     public void pollSpace() {
         try {
             if (!Files.exists(path.resolve(PROPERTIES_FILE))) {
-                throw new NoSuchFileException(path.toString(), null, "the directory is gone");
+                throw new NoSuchFileException(path.toString(), null, "the log directory no longer exists");
             }
             long free = store.getUsableSpace();
             long needed = spaceLeft ? config.minFreeBytes() : config.minFreeBytes() + config.minFreeBytes() / 4;
@@ -100,23 +103,26 @@ public final class DirectoryState {
             }
             reserved = true;
         } catch (LogFullException e) {
-            // There is none until there is space.
+            // The reserve is created once space is available.
         }
     }
 
-    /** What {@link #giveReserve} would give. */
+    /** Returns the number of bytes that {@link #giveReserve} would release. */
     public long reservedBytes() throws IOException {
         Path file = path.resolve(RESERVE_FILE);
         return Files.exists(file) ? Files.size(file) : 0;
     }
 
-    /** Gives the reserved space free, for entries and rewriting that free more; false when it was given before. */
+    /**
+     * Releases the reserved space for appends and rewrites that free more space. Returns false if it was already
+     * released.
+     */
     public synchronized boolean giveReserve() throws IOException {
         reserved = false;
         return Files.deleteIfExists(path.resolve(RESERVE_FILE));
     }
 
-    /** Background work came to nothing: a full disk passes; anything else takes the directory out of use. */
+    /** Handles a failed background task. A full disk is transient; any other error takes the directory offline. */
     public void onWorkFailed(Exception cause) {
         if (cause instanceof IOException io && Preallocation.isNoSpace(io)) {
             pollSpace();
@@ -125,7 +131,7 @@ public final class DirectoryState {
         }
     }
 
-    /** Takes the directory out of use until the node is restarted, and tells the listener once. */
+    /** Takes the directory offline until the node restarts, and notifies the listener once. */
     public void onFailed(Throwable cause) {
         if (!failed) {
             failed = true;

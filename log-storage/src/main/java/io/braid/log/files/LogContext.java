@@ -4,15 +4,15 @@ import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
 
 /**
- * What the parts of a shard's log have in common.
+ * The context shared by the components of a shard's log.
  *
- * @param shard its id
- * @param files in its directory
- * @param events told of what happens
- * @param directory the log directory that it is in
+ * @param shard the shard id
+ * @param files the files in the shard's directory
+ * @param events the event listener
+ * @param directory the enclosing log directory
  */
 public record LogContext(int shard, LogFiles files, LogListener events, DirectoryState directory) {
-    /** The settings as they are now. */
+    /** Returns the current settings. */
     public LogConfig config() {
         return directory.config();
     }

@@ -16,24 +16,24 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names and small files in a shard's directory. Immutable; any thread. */
+/** The file names and small metadata files in a shard's directory. Immutable and thread-safe. */
 public final class LogFiles {
     public static final String LOG_SUFFIX = ".log";
     static final String INDEX_SUFFIX = ".idx";
     static final String PROPERTIES = "log.properties";
-    /** Which sorted segments count. */
+    /** The file that lists the valid sorted segments. */
     public static final String MANIFEST = "manifest";
 
-    /** Which compacted segments there should be, as release 83ae5b0 wrote it. */
+    /** The file in which release 83ae5b0 listed the expected compacted segments. */
     public static final String RELEASED_COMPACTED = "compacted";
 
     private static final String QUEUE_PREFIX = "queue-";
     private static final String VERSION = "version";
     private static final String FIRST_VERSION = "1";
-    /** Of a log with sorted segments that release 83ae5b0 cannot read: it would take them for leftovers. */
+    /** The version of a log with sorted segments that release 83ae5b0 cannot read and would delete as leftovers. */
     private static final String SORTED_VERSION = "2";
 
-    /** Ending of the names of files that are of no use after a restart. */
+    /** The suffix of files that are deleted on restart. */
     public static final String TEMPORARY = ".tmp";
 
     private static final Pattern SEALED = Pattern.compile("(\\d{20})-(\\d{10})(?:-(\\d{10}))?\\.log");
@@ -50,10 +50,10 @@ public final class LogFiles {
     }
 
     /**
-     * A sealed segment's file.
+     * The file of a sealed segment.
      *
-     * @param segment ordinal, the first one of a rewritten segment
-     * @param rewrite number of the rewrite that made it, 0 for a segment as it was appended
+     * @param segment the ordinal; for a rewritten segment, the first ordinal that it covers
+     * @param rewrite the number of the rewrite that produced it, or 0 if it has not been rewritten
      */
     public record Sealed(long firstLsn, int segment, int rewrite, Path path) {
         public boolean isRewritten() {
@@ -65,12 +65,12 @@ public final class LogFiles {
         return directory;
     }
 
-    /** A file of a segment that is not sealed, in one of Chronicle's directories. */
+    /** The file of an unsealed segment in one of Chronicle's directories. */
     public record Unsealed(int segment, Path path) {}
 
     /**
-     * A directory of Chronicle's own, with the active segment and those not yet sealed. Each queue that is opened gets a fresh
-     * one, named after its first segment, as Chronicle would write to the files it finds.
+     * Returns a Chronicle queue directory, which holds the active and other unsealed segments. Each newly opened queue
+     * gets a fresh directory named after its first segment, because Chronicle would write to any files that it finds.
      */
     public Path queue(int firstSegment) {
         return directory.resolve(String.format("%s%010d", QUEUE_PREFIX, firstSegment));
@@ -80,7 +80,7 @@ public final class LogFiles {
         return directory.resolve(PROPERTIES);
     }
 
-    /** Whether a file of this name can be part of a snapshot of a log. */
+    /** Returns whether a file with this name can be part of a log snapshot. */
     public static boolean isSnapshotName(String name) {
         return name.equals(PROPERTIES)
                 || name.equals(MANIFEST)
@@ -100,18 +100,18 @@ public final class LogFiles {
         return directory.resolve(String.format("%020d-%010d%s", firstLsn, segment, LOG_SUFFIX));
     }
 
-    /** File of a sorted segment. */
+    /** Returns the file of a sorted segment. */
     public Path sorted(int number) {
         return directory.resolve(String.format("sorted-%010d%s", number, LOG_SUFFIX));
     }
 
-    /** Whether a file is a sorted segment with its index at its end. */
+    /** Returns whether the file is a sorted segment with an embedded index. */
     public static boolean isSorted(Path file) {
         String name = file.getFileName().toString();
         return name.endsWith(LOG_SUFFIX) && SORTED.matcher(name).matches();
     }
 
-    /** Files of sorted segments, whether they count or not, in the order of their numbers. */
+    /** Returns all sorted segment files in numeric order, including those that the manifest does not list. */
     public List<Path> sortedFiles() throws IOException {
         List<Path> found = DurableFiles.list(directory);
         found.removeIf(path -> !isSorted(path));
@@ -119,7 +119,7 @@ public final class LogFiles {
         return found;
     }
 
-    /** Name of a segment that release 83ae5b0 has rewritten. */
+    /** Returns the file name of a segment rewritten by release 83ae5b0. */
     public static String rewrittenName(long firstLsn, int segment, int rewrite) {
         return String.format("%020d-%010d-%010d%s", firstLsn, segment, rewrite, LOG_SUFFIX);
     }
@@ -137,7 +137,7 @@ public final class LogFiles {
         return directory.resolve(String.format("checkpoint-%020d", lsn));
     }
 
-    /** Checkpoint files, newest first. */
+    /** Returns the checkpoint files, newest first. */
     public List<Path> checkpoints() throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {
@@ -150,7 +150,7 @@ public final class LogFiles {
         return found;
     }
 
-    /** Removes checkpoints of more than the entries below {@code lsn}, durably. */
+    /** Durably deletes the checkpoints above {@code lsn}. */
     public void removeCheckpointsAbove(long lsn) throws IOException {
         for (Path checkpoint : checkpoints()) {
             if (checkpointLsn(checkpoint) > lsn) {
@@ -164,7 +164,7 @@ public final class LogFiles {
         return Long.parseLong(checkpoint.getFileName().toString().substring("checkpoint-".length()));
     }
 
-    /** Sealed segments in log order. */
+    /** Returns the sealed segments in log order. */
     public List<Sealed> sealedSegments() throws IOException {
         List<Sealed> found = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {
@@ -178,7 +178,7 @@ public final class LogFiles {
         return found;
     }
 
-    /** Segments of which only the index is there, in log order; the paths are those of the missing files. */
+    /** Returns the segments of which only the index exists, in log order, with the paths of the missing files. */
     public List<Sealed> lostSegments() throws IOException {
         List<Sealed> found = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {
@@ -199,7 +199,7 @@ public final class LogFiles {
         return found;
     }
 
-    /** Segments that Chronicle's directories still hold, in log order. */
+    /** Returns the segments that are still in Chronicle's directories, in log order. */
     public List<Unsealed> unsealedSegments() throws IOException {
         List<Unsealed> found = new ArrayList<>();
         for (Path queue : queues()) {
@@ -220,7 +220,7 @@ public final class LogFiles {
         return found;
     }
 
-    /** Removes half-written files. */
+    /** Deletes temporary files. */
     public void removeLeftovers() throws IOException {
         for (Path path : DurableFiles.list(directory)) {
             if (path.getFileName().toString().endsWith(TEMPORARY)) {
@@ -229,14 +229,14 @@ public final class LogFiles {
         }
     }
 
-    /** Removes Chronicle's directories with what is in them. */
+    /** Deletes Chronicle's directories and their contents. */
     public void removeQueues() throws IOException {
         for (Path queue : queues()) {
             removeQueue(queue);
         }
     }
 
-    /** Removes one of Chronicle's directories unless it still holds a segment, finished or active. */
+    /** Deletes one of Chronicle's directories unless it still holds a rolled or active segment. */
     public void removeQueueIfUnused(Path queue) throws IOException {
         for (Path path : DurableFiles.list(queue)) {
             if (ChronicleFiles.segmentOf(path.getFileName().toString()) >= 0) {
@@ -254,14 +254,14 @@ public final class LogFiles {
     }
 
     /**
-     * The log's tag, made with its first file.
+     * Returns the log tag, creating the directory and its properties file if needed.
      *
-     * @throws IOException the file is damaged or of an unknown version
+     * @throws IOException if the file is corrupt or has an unknown version
      */
     public int readOrMakeTag(int shard, int newTag) throws IOException {
         Path meta = properties();
         if (Files.exists(meta)) {
-            return readTag().orElseThrow(() -> new IOException(meta + " is damaged"));
+            return readTag().orElseThrow(() -> new IOException(meta + " is corrupt"));
         }
         Files.createDirectories(directory);
         writeTag(shard, newTag);
@@ -269,9 +269,9 @@ public final class LogFiles {
     }
 
     /**
-     * The log's tag; empty when the file is missing or damaged.
+     * Returns the log tag, or empty if the file is missing or corrupt.
      *
-     * @throws IOException the file is of an unknown version
+     * @throws IOException if the file has an unknown version
      */
     public OptionalInt readTag() throws IOException {
         Optional<Properties> read = exists() ? CheckedProperties.read(properties()) : Optional.empty();
@@ -301,7 +301,10 @@ public final class LogFiles {
                         String.format("%08x", tag)));
     }
 
-    /** Has releases that do not know the manifest refuse the log; before one is written. */
+    /**
+     * Raises the format version so that releases without manifest support reject the log. Call this before writing a
+     * manifest.
+     */
     public void refuseFirstVersion() throws IOException {
         Optional<Properties> read = exists() ? CheckedProperties.read(properties()) : Optional.empty();
         if (read.isPresent() && FIRST_VERSION.equals(read.get().getProperty(VERSION))) {

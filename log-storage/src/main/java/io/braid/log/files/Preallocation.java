@@ -11,22 +11,22 @@ import jnr.ffi.LibraryLoader;
 import net.openhft.posix.PosixAPI;
 
 /**
- * Makes the file of a segment before it is needed, with all its blocks allocated, so that a full disk shows here as an error
- * and not as a fault in mapped memory. Stateless; any thread; takes up to some ten ms.
+ * Creates a segment file ahead of time with all blocks allocated, so that a full disk causes an exception here instead
+ * of a fault in mapped memory. Stateless and thread-safe; takes up to tens of milliseconds.
  */
 public final class Preallocation {
     private static final int O_RDWR = 2;
 
-    /** Written, so that the pages that are touched first through a mapping are in memory and no fault reads around. */
+    /** The prefix that is written, so that the first mapped pages are cached and page faults trigger no read-around. */
     private static final int HEAD_BYTES = 64 << 10;
 
     private Preallocation() {}
 
     /**
-     * Makes {@code file} with {@code allocatedBytes} of blocks and, beyond them, a hole up to {@code lengthBytes} (what
-     * Chronicle maps but never writes).
+     * Creates {@code file} with {@code allocatedBytes} of blocks, followed by a hole up to {@code lengthBytes} that
+     * Chronicle maps but never writes.
      *
-     * @throws LogFullException there is no space; no file is left behind
+     * @throws LogFullException if there is no space; no file is left behind
      */
     public static void allocate(Path file, long allocatedBytes, long lengthBytes) throws IOException {
         Path making = file.resolveSibling(file.getFileName() + ".tmp");
@@ -60,24 +60,24 @@ public final class Preallocation {
     }
 
     private static void allocateBlocks(Path file, long bytes) throws IOException {
-        long usable = file.toFile().getUsableSpace(); // a FileStore would read the table of all mounts first
+        long usable = file.toFile().getUsableSpace(); // a FileStore would read the mount table first
         if (usable < bytes) {
-            throw new LogFullException("no space left: " + usable + " bytes free, " + bytes + " wanted");
+            throw new LogFullException("no space left: " + usable + " bytes free, " + bytes + " needed");
         }
         if (!Native.allocate(file, bytes)) {
-            // The reason is not known for sure; writing gives the true one, if it fails at all.
+            // The cause is unknown. Writing either succeeds or reports the real error.
             writeZeros(file, bytes);
         }
     }
 
-    /** What the C library must offer. */
+    /** The required functions of the C library. */
     public interface LibC {
         int fallocate(int fd, int mode, long offset, long length);
     }
 
     /**
-     * Calls fallocate itself: Chronicle's binding falls back to posix_fallocate when it fails, which was seen to spin for ever on a
-     * full tmpfs.
+     * Calls fallocate directly. On failure, Chronicle's binding falls back to posix_fallocate, which can spin forever
+     * on a full tmpfs.
      */
     private static final class Native {
         private static final LibC LIB_C = load();
@@ -104,7 +104,7 @@ public final class Preallocation {
         }
     }
 
-    /** For file systems without fallocate. */
+    /** The fallback for file systems without fallocate. */
     private static void writeZeros(Path file, long bytes) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(64 << 10);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

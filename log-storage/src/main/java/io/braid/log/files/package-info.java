@@ -1,5 +1,5 @@
 /**
- * The files in a log directory: their names ({@link io.braid.log.files.LogFiles}), and the space that there is for them ({@link
- * io.braid.log.files.DirectoryState}). For the log only.
+ * The file names ({@link io.braid.log.files.LogFiles}) and disk space ({@link io.braid.log.files.DirectoryState}) of a
+ * log directory. Internal to this module.
  */
 package io.braid.log.files;

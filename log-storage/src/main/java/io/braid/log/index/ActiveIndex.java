@@ -6,16 +6,15 @@ import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
- * Index of a segment that has no index file yet: one row per batch, in log order, append-only. Make a new one for each
- * segment; the old one stays readable through its views until its index file is written.
+ * The in-memory index of a segment that has no index file yet: one row per batch, appended in log order. Each segment
+ * gets a new instance; the previous one stays readable through its views until its index file is written.
  *
- * <p>The rows of a partition are chained from newest to oldest, with a jump pointer in each row (Myers 1983, "An
- * applicative random-access stack"), so that
- * searches are logarithmic though rows are only ever added at the head. The oldest row says where the partition goes
- * on in earlier segments. Owned by the shard thread.
+ * <p>A partition's rows are chained from newest to oldest. Each row has a jump pointer (Myers 1983, "An applicative
+ * random-access stack"), so searches take logarithmic time even though rows are only added at the head. The oldest row
+ * links to the partition's previous segment. Owned by the shard thread.
  */
 public final class ActiveIndex {
-    /** Rows after which the segment should be rolled. */
+    /** The number of rows at which the segment should be rolled. */
     public static final int MAX_ROWS = 262_144;
 
     private final int segment;
@@ -23,7 +22,11 @@ public final class ActiveIndex {
     private final LsnMarker marker = new LsnMarker();
     private int size;
 
-    /** @param segment ordinal of the segment: 0, 1, 2, ... in log order */
+    /**
+     * Creates an empty index.
+     *
+     * @param segment the segment's ordinal: 0, 1, 2, ... in log order
+     */
     public ActiveIndex(int segment) {
         if (segment < 0) {
             throw new IllegalArgumentException("segment=" + segment);
@@ -35,7 +38,7 @@ public final class ActiveIndex {
         return segment;
     }
 
-    /** Number of rows, those of undone appends included. */
+    /** Returns the number of rows, including the rows of undone appends. */
     public int rows() {
         return size;
     }
@@ -45,15 +48,14 @@ public final class ActiveIndex {
     }
 
     /**
-     * Appends a batch to the chain of its partition and makes it the partition's newest: segment and row in {@code
-     * partitions},
-     * where nothing else is changed. To undo an append, put the partition's old segment and row back: the row stays
-     * behind,
-     * unreachable.
+     * Appends a batch to its partition's chain and records it as the partition's newest segment and row in
+     * {@code partitions}, which is otherwise unchanged. To undo an append, restore the previous segment and row; the
+     * new row becomes unreachable.
      *
-     * @param position of the batch's first byte in the segment's file, below 4 GiB
+     * @param position the position of the batch in the segment file, below 4 GiB
      * @return the batch's row
-     * @throws IllegalArgumentException for a position out of range, or a partition that has batches in a later segment
+     * @throws IllegalArgumentException if the position is out of range or the partition has batches in a later
+     *     segment
      */
     public int add(
             PartitionTable partitions,
@@ -89,9 +91,9 @@ public final class ActiveIndex {
     }
 
     /**
-     * Appends a batch as above.
+     * Appends a batch, reading its fields from the batch header.
      *
-     * @param batch buffer with the batch at index {@code at}
+     * @param batch a buffer with the batch at index {@code at}
      */
     public int add(PartitionTable partitions, int partitionRow, ByteBuffer batch, int at, long position) {
         return add(
@@ -129,27 +131,30 @@ public final class ActiveIndex {
         return rows.getInt(row, ActiveRow.PREVIOUS) < 0 ? row : rows.getInt(row, ActiveRow.JUMP);
     }
 
-    /** Notes where a document begins: the LSN of its first entry, the position of its frame. */
+    /** Records the start of a document: the LSN of its first entry and the position of its frame. */
     public void mark(long lsn, long framePosition) {
         marker.add(lsn, framePosition);
     }
 
-    /** The marks so far. */
+    /** Returns the marks recorded so far. */
     public LsnMarks marks() {
         return marker.marks();
     }
 
-    /** Forgets the marks from {@code lsn} on (undo of appends). */
+    /** Removes the marks starting at {@code lsn}, to undo appends. */
     public void cutMarks(long lsn) {
         marker.cut(lsn);
     }
 
-    /** The rows so far. Cheap; must reach other threads by a safe publication (final or volatile field, queue). */
+    /**
+     * Returns a view of the current rows. Cheap. Publish it to other threads safely, through a final or volatile field
+     * or a queue.
+     */
     public ActiveIndexView view() {
         return new ActiveIndexView(segment, rows.view(), size, marker.marks());
     }
 
-    /** Bytes of heap in the arrays of this index, exactly. */
+    /** Returns the exact heap size of this index's arrays. */
     public long heapBytes() {
         return rows.heapBytes() + marker.heapBytes();
     }

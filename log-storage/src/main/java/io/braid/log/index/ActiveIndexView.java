@@ -3,12 +3,11 @@ package io.braid.log.index;
 import io.braid.log.rows.RowView;
 
 /**
- * The first rows of an {@link ActiveIndex}. Row numbers ascend along a partition's chain from oldest to newest;
- * {@code head} is the newest row of a partition that is to be looked at. Immutable, any
- * thread, never blocks.
+ * A view of the first rows of an {@link ActiveIndex}. Row numbers increase along a partition's chain from oldest to
+ * newest; a {@code head} parameter is the partition's newest row to consider. Immutable and thread-safe; never blocks.
  */
 public final class ActiveIndexView {
-    /** A test that holds for a partition's newer rows and not for its older ones. */
+    /** A predicate that is false for a partition's older rows and true for its newer rows. */
     interface RowTest {
         boolean holds(ActiveIndexView view, int row, long argument);
     }
@@ -27,7 +26,7 @@ public final class ActiveIndexView {
         this.marks = marks;
     }
 
-    /** Where to find entries by LSN. */
+    /** Returns the marks for finding entries by LSN. */
     public LsnMarks marks() {
         return marks;
     }
@@ -40,22 +39,24 @@ public final class ActiveIndexView {
         return size;
     }
 
-    /** The partition's row before this one in this segment, or -1. */
+    /** Returns the partition's previous row in this segment, or -1. */
     public int previous(int row) {
         return Math.max(NONE, rows.getInt(row, ActiveRow.PREVIOUS));
     }
 
-    /** An earlier row of the partition; the oldest row itself for the oldest. */
+    /** Returns an earlier row of the partition. The oldest row jumps to itself. */
     int jump(int row) {
         return rows.getInt(row, ActiveRow.PREVIOUS) < 0 ? row : rows.getInt(row, ActiveRow.JUMP);
     }
 
-    /** The partition's segment before this one, -1 none. */
+    /** Returns the partition's previous segment, or -1. */
     int previousSegment(int oldestRow) {
         return rows.getInt(oldestRow, ActiveRow.JUMP);
     }
 
-    /** The partition's newest row there; means something while that segment is in memory. */
+    /**
+     * Returns the partition's newest row in its previous segment. Valid only while that segment is indexed in memory.
+     */
     int previousSegmentRow(int oldestRow) {
         return ActiveRow.decodeSegmentRow(rows.getInt(oldestRow, ActiveRow.PREVIOUS));
     }
@@ -75,12 +76,12 @@ public final class ActiveIndexView {
         return rows.getLong(row, ActiveRow.BASE_OFFSET);
     }
 
-    /** Inclusive. */
+    /** Returns the batch's last offset, inclusive. */
     public long lastOffset(int row) {
         return baseOffset(row) + rows.getInt(row, ActiveRow.LAST_OFFSET_DELTA);
     }
 
-    /** Of the batch's first byte in the segment's file. */
+    /** Returns the position of the batch in the segment file. */
     public long position(int row) {
         return Integer.toUnsignedLong(rows.getInt(row, ActiveRow.POSITION));
     }
@@ -97,38 +98,38 @@ public final class ActiveIndexView {
         return rows.getLong(row, ActiveRow.MAX_TIMESTAMP);
     }
 
-    /** Greatest timestamp of this and the partition's earlier rows in this segment. */
+    /** Returns the highest timestamp of this row and the partition's earlier rows in this segment. */
     public long runningMaxTimestamp(int row) {
         return rows.getLong(row, ActiveRow.RUNNING_MAX_TIMESTAMP);
     }
 
-    /** The partition's oldest row in this segment. O(log n). */
+    /** Returns the partition's oldest row in this segment. O(log n). */
     public int oldest(int head) {
         return oldestWhere(head, (view, row, none) -> true, 0);
     }
 
-    /** Newest row whose base offset is at or below {@code offset}, or -1. O(log n). */
+    /** Returns the newest row whose base offset is at or below {@code offset}, or -1. O(log n). */
     public int floor(int head, long offset) {
         int above = oldestWhere(head, (view, row, limit) -> view.baseOffset(row) > limit, offset);
         return above == NONE ? head : previous(above);
     }
 
-    /** Oldest row that ends at or after {@code offset}, or -1. O(log n). */
+    /** Returns the oldest row that ends at or after {@code offset}, or -1. O(log n). */
     public int ceiling(int head, long offset) {
         return oldestWhere(head, (view, row, limit) -> view.lastOffset(row) >= limit, offset);
     }
 
-    /** Oldest row with a leader epoch above {@code leaderEpoch}, or -1. O(log n). */
+    /** Returns the oldest row with a leader epoch above {@code leaderEpoch}, or -1. O(log n). */
     public int firstAfterEpoch(int head, int leaderEpoch) {
         return oldestWhere(head, (view, row, limit) -> view.leaderEpoch(row) > limit, leaderEpoch);
     }
 
-    /** Oldest row at which the running maximum of timestamps has reached {@code timestamp}, or -1. O(log n). */
+    /** Returns the oldest row whose running maximum timestamp is at least {@code timestamp}, or -1. O(log n). */
     int firstReaching(int head, long timestamp) {
         return oldestWhere(head, (view, row, limit) -> view.runningMaxTimestamp(row) >= limit, timestamp);
     }
 
-    /** Oldest row of the chain that passes the test, -1 when the head does not. */
+    /** Returns the oldest row of the chain that passes the test, or -1 if the head does not. */
     int oldestWhere(int head, RowTest test, long argument) {
         if (!test.holds(this, head, argument)) {
             return NONE;

@@ -1,12 +1,12 @@
 package io.braid.log.index;
 
-/** Bytes of a batch's row in an {@link ActiveIndex}. */
+/** The byte layout of a row in an {@link ActiveIndex}. */
 final class ActiveRow {
-    /** The partition's row before this one; negative in its oldest row, see {@link #encodeSegmentRow}. */
+    /** The partition's previous row. Negative in the oldest row; see {@link #encodeSegmentRow}. */
     static final int PREVIOUS = 0;
-    /** An earlier row; in the oldest row the partition's previous segment instead, -1 none. */
+    /** An earlier row. The oldest row stores the partition's previous segment here instead, or -1. */
     static final int JUMP = 4;
-    /** The jump passes over 2^rank - 1 rows; 0 in the oldest row. */
+    /** The jump skips 2^rank - 1 rows. The oldest row has rank 0. */
     static final int RANK = 8;
 
     static final int BASE_OFFSET = 9;
@@ -15,7 +15,7 @@ final class ActiveRow {
     static final int SIZE = 25;
     static final int LEADER_EPOCH = 29;
     static final int MAX_TIMESTAMP = 33;
-    /** Of this and the partition's earlier rows in this segment. */
+    /** Covers this row and the partition's earlier rows in this segment. */
     static final int RUNNING_MAX_TIMESTAMP = 41;
 
     static final int BYTES = 49;
@@ -23,8 +23,8 @@ final class ActiveRow {
     private ActiveRow() {}
 
     /**
-     * How the oldest row holds the partition's newest row in its previous segment (which means something while that
-     * one is in memory), -1 none.
+     * Encodes the partition's newest row in its previous segment, or -1, for storage in the oldest row. That row number
+     * is valid only while the previous segment is indexed in memory.
      */
     static int encodeSegmentRow(int row) {
         return -2 - row;

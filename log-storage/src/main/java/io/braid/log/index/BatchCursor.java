@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Walks the batches of a partition forwards, in amortised constant time a step. One thread; blocks where it leaves
- * memory.
+ * Iterates forward over a partition's batches in amortized constant time per step. Used by one thread; blocks when it
+ * reads index files.
  */
 public final class BatchCursor {
     private PartitionChain.PartsForward parts;
@@ -30,24 +30,24 @@ public final class BatchCursor {
         this.fromOffset = fromOffset;
     }
 
-    /** What follows when a cursor has come to its end. */
+    /** Opens the cursor that continues an exhausted one. */
     interface Rest {
         BatchCursor open() throws IOException;
     }
 
-    /** Goes on with another cursor at the end. */
+    /** Sets the cursor to continue with when this one is exhausted. */
     BatchCursor then(Rest next) {
         rest = next;
         return this;
     }
 
-    /** Has every step checked. */
+    /** Verifies after every step that the compacted segments are unchanged. */
     BatchCursor verifiedBy(CompactedSegments segments) {
         verifier = segments;
         return this;
     }
 
-    /** Goes to the next batch; false at the end, from then on for ever. */
+    /** Advances to the next batch. Returns false at the end and on every later call. */
     public boolean next() throws IOException {
         boolean found;
         try {
@@ -99,7 +99,7 @@ public final class BatchCursor {
         this.lsn = lsn;
     }
 
-    /** The batch as a value; the methods below give its parts without making an object. */
+    /** Returns the current batch's location. The other accessors return its fields without allocating. */
     public BatchLocation batch() {
         return new BatchLocation(segment, position, sizeBytes, baseOffset, lastOffset, leaderEpoch, maxTimestamp);
     }
@@ -120,7 +120,7 @@ public final class BatchCursor {
         return baseOffset;
     }
 
-    /** Inclusive. */
+    /** Returns the batch's last offset, inclusive. */
     public long lastOffset() {
         return lastOffset;
     }
@@ -133,14 +133,14 @@ public final class BatchCursor {
         return maxTimestamp;
     }
 
-    /** Of its entry; -1 where the index does not say. */
+    /** Returns the LSN of the batch's entry, or -1 if the index does not store it. */
     public long lsn() {
         return lsn;
     }
 
     /**
-     * What the age of the records goes by: their largest timestamp. Where none has one they are as old as their segment, which is
-     * Long.MAX_VALUE, so not old, until it is sealed.
+     * Returns the time that determines the batch's age: its largest timestamp. A batch without timestamps uses the time
+     * at which its segment was sealed, which is {@code Long.MAX_VALUE} (never old) before sealing.
      */
     public long newestMs() {
         boolean timeless = maxTimestamp < 0 && sizeBytes > BatchHeader.SIZE;

@@ -1,13 +1,13 @@
 package io.braid.log.index;
 
 /**
- * Where a batch lies.
+ * The location of a batch.
  *
- * @param segment ordinal of the segment
- * @param position of the batch's first byte in the segment's file
- * @param sizeBytes of the whole batch
- * @param lastOffset inclusive
- * @param maxTimestamp of the batch, milliseconds
+ * @param segment the segment's ordinal
+ * @param position the position of the batch in the segment file
+ * @param sizeBytes the size of the entire batch
+ * @param lastOffset the last offset, inclusive
+ * @param maxTimestamp the batch's largest timestamp in milliseconds
  */
 public record BatchLocation(
         int segment,

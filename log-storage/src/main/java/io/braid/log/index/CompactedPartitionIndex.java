@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The batches of a partition whose older ones may be in compacted segments: those first, then what was appended after them. Where
- * the one ends and the other begins is looked up when it is first asked for. Immutable to its users; any thread. Every lookup fails
- * when something was compacted since the view was taken.
+ * The index of a partition whose older batches may be in compacted segments, followed by the batches appended since.
+ * The boundary is looked up on first use. Effectively immutable and thread-safe. Every lookup fails if a compaction has
+ * finished since the view was taken.
  */
 final class CompactedPartitionIndex extends PartitionIndex {
     private final PartitionIndex appended;
@@ -17,9 +17,9 @@ final class CompactedPartitionIndex extends PartitionIndex {
     private volatile Parts parts;
 
     /**
-     * What was found.
+     * The resolved index.
      *
-     * @param end exclusive last offset of the compacted batches; appended batches below it are dead
+     * @param end the end offset of the compacted batches; appended batches below it are dead
      */
     private record Parts(PartitionIndex all, long end) {}
 
@@ -49,12 +49,11 @@ final class CompactedPartitionIndex extends PartitionIndex {
         return found;
     }
 
-    /** A lookup. */
     private interface Lookup<T> {
         T run(PartitionIndex all) throws IOException;
     }
 
-    /** Its result, unless a segment that it did not find may have been compacted away. */
+    /** Runs a lookup, and fails if a compaction may have removed a segment that the lookup needed. */
     private <T> T verified(Lookup<T> lookup) throws IOException {
         T result;
         try {
@@ -75,7 +74,7 @@ final class CompactedPartitionIndex extends PartitionIndex {
     @Override
     public BatchCursor from(long offset) throws IOException {
         return offset >= oldestOffsetInMemory()
-                ? appended.from(offset) // never compacted, never deleted while this view is in use
+                ? appended.from(offset) // in-memory segments are neither compacted nor deleted while this view is in use
                 : verified(all -> all.from(offset)).verifiedBy(segments);
     }
 

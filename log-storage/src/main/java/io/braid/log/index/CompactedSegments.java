@@ -5,19 +5,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The compacted segments of a shard as they were at a moment. A partition's batches in them stand for all of its batches up to
- * their last offset: what other segments hold below that is dead. Must be safe for the threads that use the lookups.
+ * A snapshot of a shard's compacted segments. A partition's batches in these segments replace all of its batches up to
+ * their last offset; its batches below that offset in other segments are dead. Implementations must be safe for all
+ * threads that perform lookups.
  */
 public interface CompactedSegments extends SegmentIndexes {
     /**
      * A run of a partition's compacted batches.
      *
-     * @param newestSegment ordinal of the compacted segment with the last of them
-     * @param endOffset exclusive
+     * @param newestSegment the ordinal of the compacted segment that holds the last batch
+     * @param endOffset the exclusive end offset
      */
     record Place(int newestSegment, long endOffset) {}
 
-    /** Of a shard in which nothing was ever compacted, nor will be. */
+    /** The instance for a shard that is never compacted. */
     CompactedSegments NONE = new CompactedSegments() {
         @Override
         public List<Place> places(long idMsb, long idLsb, int partition) {
@@ -34,14 +35,16 @@ public interface CompactedSegments extends SegmentIndexes {
     };
 
     /**
-     * Where the partition's compacted batches are, by ascending ends: each run counts from the end of the one before on. Empty when it has none. Blocks.
+     * Returns the runs of a partition's compacted batches by ascending end offset, or an empty list. Each run is valid
+     * from the end offset of the previous one. Blocks.
      */
     List<Place> places(long idMsb, long idLsb, int partition) throws IOException;
 
     /**
-     * Checks that nothing was compacted since: segments that a lookup did not find may have been deleted for that.
+     * Verifies that no compaction has finished since the snapshot, because it may have deleted segments that a lookup
+     * did not find.
      *
-     * @throws IOException the caller has to take a new view
+     * @throws IOException if the caller must take a new view
      */
     void verify() throws IOException;
 }

@@ -2,7 +2,7 @@ package io.braid.log.index;
 
 import java.io.IOException;
 
-/** An index file is damaged or of an unknown version: rebuild it from its segment. */
+/** Thrown when an index file is corrupt or has an unknown version. The index must be rebuilt from its segment. */
 public final class CorruptIndexException extends IOException {
     private static final long serialVersionUID = 1L;
 

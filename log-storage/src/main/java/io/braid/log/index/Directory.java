@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The sorted partitions of an index file, and above them fences: the first key of each page of the level below, up to
- * a level of one page. A lookup
- * reads one page of each level. Immutable, any thread; blocks.
+ * The sorted partition directory of an index file. Above it are levels of fences, each holding the first key of every
+ * page of the level below, up to a level with a single page. A lookup reads one page per level. Immutable and
+ * thread-safe; blocks.
  */
 final class Directory {
     private static final int NONE = -1;
@@ -20,7 +20,7 @@ final class Directory {
     private final Section entries;
     private final int firstSegment;
     private final long batches;
-    /** From the entries' up to the single page. */
+    /** The fence levels, from the lowest up to the single top page. */
     private final List<Section> fences = new ArrayList<>();
 
     Directory(RowFile file, int firstSegment, long batches) throws IOException {
@@ -51,13 +51,13 @@ final class Directory {
         return (int) entries.rows();
     }
 
-    /** Finds an entry; leaves the cursor at it. */
+    /** Finds an entry and leaves the cursor on it. */
     Optional<DirectoryEntry> find(RowCursor cursor, PartitionKey key) throws IOException {
         int page = page(cursor, key);
         return page == NONE ? Optional.empty() : findInPage(cursor, page, key);
     }
 
-    /** The page of the entries that holds the key if any does, -1 when the key is before all. */
+    /** Returns the directory page that would hold the key, or -1 if the key precedes all entries. */
     int page(RowCursor cursor, PartitionKey key) throws IOException {
         int page = entries.rows() == 0 ? NONE : 0;
         for (int level = fences.size() - 1; level >= 0 && page != NONE; level--) {
@@ -74,14 +74,14 @@ final class Directory {
         return Optional.of(entry(cursor, row));
     }
 
-    /** Whether the key, if it is in the file, is in this page of the entries. */
+    /** Returns whether the key is within the key range of this directory page. */
     boolean covers(RowCursor cursor, int page, PartitionKey key) throws IOException {
         int first = page * entries.rowsPerPage();
         int last = (int) Math.min(entries.rows(), (long) first + entries.rowsPerPage()) - 1;
         return compare(cursor, entries, first, key) <= 0 && compare(cursor, entries, last, key) >= 0;
     }
 
-    /** The last row of a page whose key is at or below {@code key}, or -1. */
+    /** Returns the last row of a page whose key is at or below {@code key}, or -1. */
     private int floorInPage(RowCursor cursor, Section section, int page, PartitionKey key) throws IOException {
         int low = page * section.rowsPerPage();
         int first = low;
@@ -129,14 +129,14 @@ final class Directory {
         return entry;
     }
 
-    /** Searches rely on links that lead backwards, and on batches that are there. */
+    /** Searches require that links point backward and that the batch rows exist. */
     private void check(DirectoryEntry entry, int row) throws IOException {
         if (entry.previousSegment() >= firstSegment
                 || entry.jumpSegment() > entry.previousSegment()
                 || entry.batches() < 1
                 || entry.firstRow() < 0
                 || (long) entry.firstRow() + entry.batches() > batches) {
-            throw file.damaged("has a wrong directory entry in row " + row);
+            throw file.damaged("has an invalid directory entry in row " + row);
         }
     }
 }

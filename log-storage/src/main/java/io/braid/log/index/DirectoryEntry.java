@@ -1,17 +1,17 @@
 package io.braid.log.index;
 
 /**
- * What a sealed segment holds of one partition.
+ * Summarizes one partition's batches in a sealed segment.
  *
- * @param firstRow of its batches in the index file; they are contiguous and ascend by offset
- * @param batches how many
- * @param bytes of the batches
- * @param maxTimestamp of the batches in this segment
- * @param runningMaxTimestamp of this and all earlier segments
- * @param lastLeaderEpoch of the newest batch here
- * @param previousSegment ordinal of the segment that holds the partition before this, -1 none
- * @param jumpSegment an earlier one, for logarithmic skips
- * @param jumpRank how far the jump goes: 2^rank - 1 links
+ * @param firstRow the first batch row in the index file; the rows are contiguous and in offset order
+ * @param batches the number of batches
+ * @param bytes the total size of the batches
+ * @param maxTimestamp the highest timestamp in this segment
+ * @param runningMaxTimestamp the highest timestamp in this and all earlier segments
+ * @param lastLeaderEpoch the leader epoch of the newest batch in this segment
+ * @param previousSegment the ordinal of the partition's previous segment, or -1
+ * @param jumpSegment an earlier segment, for logarithmic searches
+ * @param jumpRank the length of the jump: 2^rank - 1 links
  */
 public record DirectoryEntry(
         long topicIdMsb,

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Lookups in one directory by ascending keys: reads and checks each page of it about once. Owned by one thread;
- * blocks.
+ * Looks up ascending keys in one directory, reading and verifying each page about once. Owned by one thread; blocks.
  */
 final class DirectorySearch {
     private final Directory directory;

@@ -2,7 +2,7 @@ package io.braid.log.index;
 
 import java.util.Set;
 
-/** Sections, rows and tags of an index file; docs/internals/on-disk-format.md has the tables. */
+/** The sections, row layouts and tags of an index file. See docs/internals/on-disk-format.md. */
 final class IndexFormat {
     /** "BRAIDIDX". */
     static final long MAGIC = 0x4252414944494458L;
@@ -10,7 +10,7 @@ final class IndexFormat {
     static final int DIRECTORY = 2;
     static final int BATCHES = 3;
     static final int MARKS = 4;
-    /** The first level of fences; the next ones have the next types. */
+    /** The section type of the first fence level. Higher levels use consecutive types. */
     static final int FENCES = 16;
 
     static final int MAX_FENCE_LEVELS = 8;
@@ -23,10 +23,10 @@ final class IndexFormat {
     static final int TAG_END_LSN = 4;
     static final int TAG_END_POSITION = 5;
     static final int TAG_SEALED_MS = 6;
-    /** Number of the rewrite; absent in a segment as it was appended. */
+    /** The rewrite number; absent if the segment has not been rewritten. */
     static final int TAG_REWRITE = 7;
 
-    /** Key of directory and fences. */
+    /** The key fields of directory and fence rows. */
     static final int KEY_ID_MSB = 0;
 
     static final int KEY_ID_LSB = 8;
@@ -53,7 +53,7 @@ final class IndexFormat {
     static final int BATCH_LEADER_EPOCH = 20;
     static final int BATCH_MAX_TIMESTAMP = 24;
     static final int BATCH_RUNNING_MAX_TIMESTAMP = 32;
-    /** Least size; in a sorted segment the LSN follows. */
+    /** The minimum row size. In a sorted segment, the LSN follows. */
     static final int BATCH_BYTES = 40;
 
     static final int BATCH_LSN = 40;

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The index of a shard at a moment: views of the segments that are indexed in memory, files for the older ones.
- * Immutable, any
- * thread.
+ * A snapshot of a shard's index: views of the segments indexed in memory, and index files for the older ones. Immutable
+ * and thread-safe.
  */
 public final class IndexSnapshot {
     private final List<ActiveIndexView> inMemory;
@@ -16,8 +15,10 @@ public final class IndexSnapshot {
     private final CompactedSegments compacted;
 
     /**
-     * @param inMemory the active segment, and those that are rolled but have no index file yet, in any order
-     * @param sealed finds all older ones, and what was compacted of them
+     * Creates a snapshot.
+     *
+     * @param inMemory the active segment and the rolled segments without an index file, in any order
+     * @param sealed finds all older segments and the compacted segments
      */
     public IndexSnapshot(List<ActiveIndexView> inMemory, SegmentIndexes sealed) {
         this.inMemory = List.copyOf(inMemory);
@@ -26,7 +27,8 @@ public final class IndexSnapshot {
     }
 
     /**
-     * The batches of a partition as of now. Call on the thread that owns {@code partitions}; use the result anywhere.
+     * Returns a partition's current index. Call this on the thread that owns {@code partitions}; any thread may use the
+     * result.
      */
     public PartitionIndex of(PartitionTable partitions, int row) {
         return of(
@@ -35,7 +37,7 @@ public final class IndexSnapshot {
                 partitions.newestActiveRow(row));
     }
 
-    /** The batches of a partition as of a snapshot that is not newer than this one. */
+    /** Returns a partition's index as of a table snapshot, which must not be newer than this snapshot. */
     public PartitionIndex of(PartitionTableSnapshot partitions, int row) {
         return of(
                 new PartitionKey(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row)),
@@ -50,8 +52,8 @@ public final class IndexSnapshot {
     }
 
     /**
-     * The partition's newest segment below {@code segment}, -1 none: what a checkpoint keeps of a partition. All
-     * segments from {@code segment} on must be in memory.
+     * Returns the partition's newest segment below {@code segment}, or -1, for storage in a checkpoint. All segments
+     * starting at {@code segment} must be indexed in memory.
      */
     public int newestBelow(PartitionTableSnapshot partitions, int row, int segment) {
         int newest = partitions.newestSegment(row);
@@ -68,11 +70,11 @@ public final class IndexSnapshot {
     }
 
     /**
-     * The same moment over other index files.
+     * Returns this snapshot backed by a newer set of index files.
      *
      * @param now finds the sealed segments
-     * @param lastInFile up to this one segments are looked for in index files, also those that were in memory: a file leads to older segments
-     *     only by their files
+     * @param lastInFile the last segment to read from its index file even if it was indexed in memory, because an
+     *     index file can link only to other index files
      */
     public IndexSnapshot over(SegmentIndexes now, int lastInFile) {
         return new IndexSnapshot(

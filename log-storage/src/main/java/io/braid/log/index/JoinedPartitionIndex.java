@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The batches of a partition from two places: what the one has below an offset, and what the other has from there on, which is where the one ends. No batch reaches over that offset.
- * Immutable; any thread.
+ * Joins two indexes of a partition at the end offset of the older one. No batch spans that offset. Immutable and
+ * thread-safe.
  */
 final class JoinedPartitionIndex extends PartitionIndex {
     private final PartitionIndex older;
@@ -14,10 +14,10 @@ final class JoinedPartitionIndex extends PartitionIndex {
     private final PartitionIndex newer;
 
     /**
-     * Joins them.
+     * Joins two indexes.
      *
-     * @param older all of it is below {@code end}
-     * @param newer counts from {@code end} on, and may hold more
+     * @param older holds only batches below {@code end}
+     * @param newer is used from {@code end} on, and may also hold earlier batches
      */
     JoinedPartitionIndex(PartitionIndex older, long end, PartitionIndex newer) {
         super(newer);

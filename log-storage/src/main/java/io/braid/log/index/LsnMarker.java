@@ -2,7 +2,7 @@ package io.braid.log.index;
 
 import java.util.Arrays;
 
-/** Collects the {@link LsnMarks} of a segment that is written to. Append-only; owned by the shard thread. */
+/** Collects the {@link LsnMarks} of the active segment. Append-only; owned by the shard thread. */
 final class LsnMarker {
     private long[] lsns = new long[8];
     private long[] positions = new long[8];
@@ -23,7 +23,7 @@ final class LsnMarker {
         marks = null;
     }
 
-    /** Those so far. */
+    /** Returns the marks collected so far. */
     LsnMarks marks() {
         if (marks == null) {
             marks = new LsnMarks(lsns, positions, size);
@@ -31,7 +31,10 @@ final class LsnMarker {
         return marks;
     }
 
-    /** Those of entries below {@code lsn}, in arrays of their own as the rest may be written anew. */
+    /**
+     * Keeps only the marks below {@code lsn}. Copies the arrays, because earlier views share them and the remaining
+     * slots will be overwritten.
+     */
     void cut(long lsn) {
         int kept = marks().floorLsn(lsn - 1) + 1;
         lsns = Arrays.copyOf(lsns, Math.max(8, kept));

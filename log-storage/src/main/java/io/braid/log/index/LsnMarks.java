@@ -1,14 +1,14 @@
 package io.braid.log.index;
 
 /**
- * Where some of a segment's entries begin: one for about every {@link #SPACING_BYTES}, in log order. From the nearest one the way
- * to any LSN is short. Immutable; any thread.
+ * A sparse index from LSN to position in a segment, with one mark about every {@link #SPACING_BYTES}, in log order. Any
+ * LSN is a short scan from the nearest mark. Immutable and thread-safe.
  */
 public final class LsnMarks {
-    /** Least distance of two marks. */
+    /** The minimum distance between two marks. */
     public static final int SPACING_BYTES = 16 << 10;
 
-    /** No marks: the way begins at the start of the segment. */
+    /** The empty index: scans start at the beginning of the segment. */
     public static final LsnMarks NONE = new LsnMarks(new long[0], new long[0], 0);
 
     private final long[] lsns;
@@ -25,22 +25,22 @@ public final class LsnMarks {
         return size;
     }
 
-    /** LSN of the first entry behind mark {@code i}. */
+    /** Returns the LSN of the first entry after mark {@code i}. */
     public long lsn(int i) {
         return lsns[i];
     }
 
-    /** Position in the segment's file of the frame of the document that begins with that entry. */
+    /** Returns the file position of the frame of the document at mark {@code i}. */
     public long position(int i) {
         return positions[i];
     }
 
-    /** The last mark at or before an entry, -1 when there is none. */
+    /** Returns the last mark at or before an LSN, or -1. */
     public int floorLsn(long lsn) {
         return floor(lsns, lsn);
     }
 
-    /** The last mark at or before a position, -1 when there is none. */
+    /** Returns the last mark at or before a position, or -1. */
     public int floorPosition(long position) {
         return floor(positions, position);
     }

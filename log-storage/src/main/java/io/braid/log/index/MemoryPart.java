@@ -96,7 +96,7 @@ final class MemoryPart implements SegmentPart {
         if (first == NONE || found == NONE || found >= first) {
             return first == NONE ? Optional.empty() : batch(found);
         }
-        // A batch before fromOffset reached the timestamp first: the running maximum says nothing of the others.
+        // A batch before fromOffset reached the timestamp first, so the running maximum is useless. Scan the rest.
         RowsForward rows = new RowsForward(first);
         for (int row = rows.next(); row != NONE; row = rows.next()) {
             if (view.maxTimestamp(row) >= timestamp) {
@@ -146,14 +146,13 @@ final class MemoryPart implements SegmentPart {
     }
 
     /**
-     * Walks the chain against its links: keeps the rows on the way from the head down to the row it is at, and goes
-     * down again from the nearest of them for the
-     * next row. Each row is put on the way once.
+     * Iterates from oldest to newest, against the direction of the links. Keeps a stack of the rows on the path from
+     * the head to the current row, and descends from its top to find the next row. Each row is pushed once.
      */
     private final class RowsForward {
         private int[] way = new int[16];
         private int depth;
-        /** The row before the one that is next. */
+        /** The exclusive lower bound of the next row. */
         private int below;
 
         RowsForward(int first) {
@@ -179,7 +178,7 @@ final class MemoryPart implements SegmentPart {
             return row;
         }
 
-        /** A row between {@link #below} and this one, as low as one link leads. */
+        /** Returns the lowest row above {@link #below} that one link from this row reaches, or -1. */
         private int lower(int row) {
             int jump = view.jump(row);
             if (jump < row && jump > below) {

@@ -7,11 +7,11 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * The segments that hold a partition, linked from newest to oldest, as one lookup or cursor walks them. Used by one
- * thread; blocks where it leaves memory.
+ * The segments that hold a partition, linked from newest to oldest, for use by a single lookup or cursor. Used by one
+ * thread; blocks when it reads index files.
  */
 final class PartitionChain {
-    /** A test that holds for a partition's newer segments and not for its older ones. */
+    /** A predicate that is false for a partition's older segments and true for its newer segments. */
     interface PartTest {
         boolean holds(SegmentPart part);
     }
@@ -35,10 +35,10 @@ final class PartitionChain {
     }
 
     /**
-     * The partition in a segment.
+     * Returns the partition's batches in a segment.
      *
-     * @param row newest one there, used when the segment is in memory
-     * @param below ordinal of the segment that led there
+     * @param row the partition's newest row there; used if the segment is indexed in memory
+     * @param below the ordinal of the segment that links to it
      */
     Optional<SegmentPart> find(int segment, int row, int below) throws IOException {
         if (segment < 0) {
@@ -72,7 +72,7 @@ final class PartitionChain {
         return directory;
     }
 
-    /** The cursor over batch rows that the parts of this chain share. */
+    /** Returns the batch row cursor shared by the parts of this chain. */
     RowCursor batches() {
         if (batches == null) {
             batches = new RowCursor();
@@ -80,7 +80,7 @@ final class PartitionChain {
         return batches;
     }
 
-    /** The parts from the oldest one that passes the test on. */
+    /** Returns the parts, starting at the oldest one that passes the test. */
     PartsForward oldestWhere(PartTest test) throws IOException {
         PartsForward parts = new PartsForward();
         SegmentPart part = newest().orElse(null);
@@ -92,13 +92,13 @@ final class PartitionChain {
         return parts;
     }
 
-    /** Walks the chain against its links, as MemoryPart's rows are walked. */
+    /** Iterates from oldest to newest, in the same way as {@code MemoryPart} iterates over rows. */
     static final class PartsForward {
         private final Deque<SegmentPart> way = new ArrayDeque<>();
-        /** Ordinal of the part that was given last. */
+        /** The ordinal of the part returned last. */
         private int below = -1;
 
-        /** The next newer part. */
+        /** Returns the next newer part. */
         Optional<SegmentPart> next() throws IOException {
             SegmentPart part = way.peek();
             if (part == null) {

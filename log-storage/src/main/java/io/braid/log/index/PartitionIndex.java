@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * All batches of one partition, from memory and index files. {@code fromOffset} (the log start) and {@code endOffset}
- * (exclusive)
- * bound what counts; a batch counts when it ends at or after the one and begins before the other.
+ * The index of all batches of one partition, in memory and in index files. Lookups are bounded by {@code fromOffset}
+ * (the log start offset) and {@code endOffset} (exclusive): a batch is included if it ends at or after the former and
+ * starts before the latter.
  *
- * <p>Immutable, any thread; lookups block when they leave memory. Batches of segments that were deleted meanwhile are
- * not there: the chain then begins later.
+ * <p>Immutable and thread-safe; lookups block when they read index files. If segments have been deleted since the index
+ * was created, their batches are omitted and the chain starts later.
  */
 public class PartitionIndex {
     private final IndexSnapshot segments;
@@ -25,12 +25,12 @@ public class PartitionIndex {
         this.newestRow = newestRow;
     }
 
-    /** The same batches as another. */
+    /** Copies another index. */
     PartitionIndex(PartitionIndex other) {
         this(other.segments, other.key, other.newestSegment, other.newestRow);
     }
 
-    /** The same batches over other index files, as {@link IndexSnapshot#over}. */
+    /** Returns this index backed by newer index files; see {@link IndexSnapshot#over}. */
     public PartitionIndex over(SegmentIndexes now, int lastInFile) {
         return segments.over(now, lastInFile).of(key, newestSegment, newestRow);
     }
@@ -39,12 +39,15 @@ public class PartitionIndex {
         return new PartitionChain(segments, key, newestSegment, newestRow);
     }
 
-    /** Ordinal of the last segment that has a batch of the partition. */
+    /** Returns the ordinal of the last segment that holds a batch of the partition. */
     public int newestSegment() {
         return newestSegment;
     }
 
-    /** Where the batch with an offset lies in {@link #newestSegment}; -1 if it is not there, or that is not indexed in memory. Never blocks. */
+    /**
+     * Returns the position in {@link #newestSegment} of the batch with this offset, or -1 if the batch is not there or
+     * that segment is not indexed in memory. Never blocks.
+     */
     public long positionInNewestSegment(long offset) {
         ActiveIndexView view = segments.inMemory(newestSegment).orElse(null);
         int row = view == null ? -1 : view.floor(newestRow, offset);
@@ -52,8 +55,8 @@ public class PartitionIndex {
     }
 
     /**
-     * Base offset of the oldest batch in memory, Long.MAX_VALUE when there is none: a cursor from there on, or later,
-     * never blocks.
+     * Returns the base offset of the oldest batch indexed in memory, or {@code Long.MAX_VALUE} if there is none. A
+     * cursor that starts at or after this offset never blocks.
      */
     public long oldestOffsetInMemory() {
         long oldestOffset = Long.MAX_VALUE;
@@ -70,13 +73,13 @@ public class PartitionIndex {
         return oldestOffset;
     }
 
-    /** The batch that contains {@code offset}, or the newest before it. */
+    /** Returns the batch that contains {@code offset}, or the newest batch before it. */
     public Optional<BatchLocation> floor(long offset) throws IOException {
         Optional<SegmentPart> part = newestFrom(chain(), offset);
         return part.isEmpty() ? Optional.empty() : part.get().floor(offset);
     }
 
-    /** The newest segment that begins at or before {@code offset}. */
+    /** Returns the newest segment that starts at or before {@code offset}. */
     private static Optional<SegmentPart> newestFrom(PartitionChain chain, long offset) throws IOException {
         Optional<SegmentPart> above =
                 chain.oldestWhere(part -> part.firstOffset() > offset).next();
@@ -84,27 +87,29 @@ public class PartitionIndex {
     }
 
     /**
-     * A cursor whose first {@link BatchCursor#next} goes to the batch that contains {@code offset}, or the first
-     * after it.
+     * Returns a cursor whose first {@link BatchCursor#next} moves to the batch that contains {@code offset}, or to the
+     * first batch after it.
      */
     public BatchCursor from(long offset) throws IOException {
         return new BatchCursor(chain().oldestWhere(part -> part.lastOffset() >= offset), offset);
     }
 
-    /** Leader epoch of the batch that contains {@code offset}, or of the newest before it; -1 when there is none. */
+    /**
+     * Returns the leader epoch of the batch that contains {@code offset} or of the newest batch before it, or -1 if
+     * there is none.
+     */
     public int leaderEpochAt(long offset) throws IOException {
         return floor(offset).map(BatchLocation::leaderEpoch).orElse(-1);
     }
 
     /**
-     * Oldest batch with a maximum timestamp of at least {@code timestamp}. When the record that has it lies before
-     * the log start, which can be inside
-     * the batch, ask again from the batch's end.
+     * Returns the oldest batch with a maximum timestamp of at least {@code timestamp}. The log start offset can be
+     * inside a batch; if the matching record precedes it, search again from the end of that batch.
      */
     public Optional<BatchLocation> firstWithTimestamp(long timestamp, long fromOffset, long endOffset)
             throws IOException {
-        // Exact at once unless a batch before fromOffset, or one of no segment any more, had the timestamp: then the
-        // following segments are looked through by their own maximum.
+        // The first candidate matches unless a batch before fromOffset or in a deleted segment reached the timestamp.
+        // In that case, scan the following segments by their own maximum.
         PartitionChain.PartsForward parts =
                 chain().oldestWhere(part -> part.lastOffset() >= fromOffset && reaches(part, timestamp));
         Optional<SegmentPart> part = parts.next();
@@ -121,14 +126,14 @@ public class PartitionIndex {
     }
 
     /**
-     * Whether the timestamp may be in this segment or an earlier one; segments in memory do not know, and are the
-     * newest.
+     * Returns whether the timestamp may be in this or an earlier segment. In-memory segments, which are the newest,
+     * have no running maximum and always qualify.
      */
     private static boolean reaches(SegmentPart part, long timestamp) {
         return !(part instanceof SealedPart sealed) || sealed.runningMaxTimestamp() >= timestamp;
     }
 
-    /** Oldest batch of those with the greatest maximum timestamp. */
+    /** Returns the oldest batch with the highest maximum timestamp. */
     public Optional<BatchLocation> withMaxTimestamp(long fromOffset, long endOffset) throws IOException {
         Optional<SegmentPart> part = newestFrom(chain(), endOffset - 1);
         Optional<BatchLocation> best = Optional.empty();
@@ -137,7 +142,7 @@ public class PartitionIndex {
             if (part.get() instanceof SealedPart sealed
                     && sealed.lastOffset() < endOffset
                     && sealed.runningMaxTimestamp() != refuted) {
-                // All batches up to this segment: one of them has the running maximum, unless it is before fromOffset.
+                // Some batch up to this segment has the running maximum, but it may be before fromOffset.
                 long greatest = sealed.runningMaxTimestamp();
                 if (best.isPresent() && greatest < best.get().maxTimestamp()) {
                     return best;
@@ -154,7 +159,7 @@ public class PartitionIndex {
         return best;
     }
 
-    /** The one with the greater timestamp, else the older. */
+    /** Returns the batch with the higher timestamp, or the older one on a tie. */
     static Optional<BatchLocation> greater(Optional<BatchLocation> older, Optional<BatchLocation> newer) {
         boolean takeOlder = newer.isEmpty()
                 || (older.isPresent()
@@ -163,9 +168,8 @@ public class PartitionIndex {
     }
 
     /**
-     * Where the epochs up to and including {@code leaderEpoch} end: base offset of the first batch with a greater
-     * one; empty when there is none (the end
-     * is then the log end).
+     * Returns the end offset of {@code leaderEpoch}: the base offset of the first batch with a higher epoch. Returns
+     * empty if there is none, in which case the epoch ends at the log end offset.
      */
     public OptionalLong endOfEpoch(int leaderEpoch) throws IOException {
         Optional<SegmentPart> part = chain().oldestWhere(newer -> newer.lastLeaderEpoch() > leaderEpoch)
@@ -177,7 +181,7 @@ public class PartitionIndex {
                 part.get().firstAfterEpoch(leaderEpoch).orElseThrow().baseOffset());
     }
 
-    /** Bytes of the batches with a base offset from {@code fromOffset} on and below {@code toOffset}. */
+    /** Returns the total size of the batches whose base offset is in {@code [fromOffset, toOffset)}. */
     public long bytesBetween(long fromOffset, long toOffset) throws IOException {
         PartitionChain.PartsForward parts = chain().oldestWhere(part -> part.lastOffset() >= fromOffset);
         long bytes = 0;
@@ -201,9 +205,11 @@ public class PartitionIndex {
     }
 
     /**
-     * Retention by time: the oldest batch of which not all records are older than {@code cutoffMs}, by {@link BatchCursor#newestMs}.
+     * Returns the oldest batch whose {@link BatchCursor#newestMs} is at least {@code cutoffMs}, for time-based
+     * retention.
      *
-     * <p>Visits each earlier batch in segments that were sealed after the cutoff, because such a batch may lack a timestamp.
+     * <p>Visits each earlier batch in segments that were sealed after the cutoff, because such a batch may lack a
+     * timestamp.
      */
     public Optional<BatchLocation> firstNotOlder(long cutoffMs, long fromOffset, long endOffset) throws IOException {
         Optional<BatchLocation> timed = firstWithTimestamp(cutoffMs, fromOffset, endOffset);
@@ -223,12 +229,12 @@ public class PartitionIndex {
     }
 
     /**
-     * Retention by size: the log start after dropping as many sealed segments' batches, from the oldest on, as do not
-     * exceed
-     * {@code excessBytes} together. Reads as many directory entries as it drops, and one more.
+     * Computes the log start offset for size-based retention. Drops the partition's batches one sealed segment at a
+     * time, oldest first, while their total does not exceed {@code excessBytes}. Reads one directory entry per dropped
+     * segment, plus one.
      *
-     * @param excessBytes the partition's size less what is to be kept
-     * @return empty when none can be dropped
+     * @param excessBytes the partition's size minus the size to retain
+     * @return the new log start offset, or empty if nothing can be dropped
      */
     public OptionalLong startAfterFreeing(long logStartOffset, long excessBytes) throws IOException {
         PartitionChain.PartsForward parts = chain().oldestWhere(part -> part.lastOffset() >= logStartOffset);
@@ -244,7 +250,8 @@ public class PartitionIndex {
     }
 
     /**
-     * Base offset of the oldest batch in the segment with an ordinal, or in a newer one; Long.MAX_VALUE when there is none.
+     * Returns the base offset of the oldest batch in the given or a newer segment, or {@code Long.MAX_VALUE} if there
+     * is none.
      */
     public long firstOffsetFromSegment(int segment) throws IOException {
         return chain().oldestWhere(part -> part.segment() >= segment)
@@ -253,7 +260,7 @@ public class PartitionIndex {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Where the partition's compacted batches end, exclusive; 0 when it has none. */
+    /** Returns the exclusive end offset of the partition's compacted batches, or 0 if it has none. */
     public long compactedEnd() throws IOException {
         return 0;
     }

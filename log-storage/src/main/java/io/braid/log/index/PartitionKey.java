@@ -1,6 +1,6 @@
 package io.braid.log.index;
 
-/** Topic id and partition, ordered by the id as an unsigned number, then by partition. */
+/** A topic id and partition, ordered by the id as an unsigned number and then by partition. */
 public record PartitionKey(long idMsb, long idLsb, int partition) implements Comparable<PartitionKey> {
     static int compare(long idMsb, long idLsb, int partition, long otherMsb, long otherLsb, int otherPartition) {
         int order = Long.compareUnsigned(idMsb, otherMsb);

@@ -2,9 +2,9 @@ package io.braid.log.index;
 
 import java.util.Arrays;
 
-/** Stable merge sort of row numbers, without a boxed object for each. */
+/** A stable merge sort of row numbers that avoids boxing. */
 final class RowSort {
-    /** Orders two rows. */
+    /** Compares two rows. */
     interface Order {
         int compare(int row, int other);
     }
@@ -17,7 +17,7 @@ final class RowSort {
         sort(rows, Arrays.copyOf(rows, rows.length), 0, rows.length, order);
     }
 
-    /** Sorts {@code into} from {@code low} to {@code high}; {@code from} holds the same rows there. */
+    /** Sorts {@code into} from {@code low} to {@code high}. {@code from} must hold the same rows in that range. */
     private static void sort(int[] into, int[] from, int low, int high, Order order) {
         if (high - low <= INSERTION) {
             insertionSort(into, low, high, order);

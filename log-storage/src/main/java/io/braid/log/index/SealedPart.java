@@ -91,7 +91,7 @@ final class SealedPart implements SegmentPart {
         if (first == NONE || found == NONE || found >= first) {
             return first == NONE ? Optional.empty() : batch(found);
         }
-        // A batch before fromOffset reached the timestamp first: the running maximum says nothing of the others.
+        // A batch before fromOffset reached the timestamp first, so the running maximum is useless. Scan the rest.
         for (int row = first; row < end(); row++) {
             index.seek(chain.batches(), row);
             if (chain.batches().getLong(IndexFormat.BATCH_MAX_TIMESTAMP) >= timestamp) {
@@ -150,7 +150,7 @@ final class SealedPart implements SegmentPart {
         return new Run(first == NONE ? end() : first);
     }
 
-    /** Rows of the file one after the other. */
+    /** Iterates over consecutive rows of the file. */
     private final class Run implements BatchRun {
         private int row;
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The index file of a sealed segment, read through the page cache: no heap per partition, one file descriptor. Any
- * thread;
- * blocks. Lookups after {@link #close} fail with {@link java.nio.channels.ClosedChannelException}.
+ * The index file of a sealed segment, read through the page cache. It uses one file descriptor and no heap per
+ * partition. Thread-safe; blocks. Lookups after {@link #close} fail with
+ * {@link java.nio.channels.ClosedChannelException}.
  */
 public final class SegmentIndex implements AutoCloseable {
     /** Visits directory entries. */
@@ -22,7 +22,7 @@ public final class SegmentIndex implements AutoCloseable {
         boolean visit(DirectoryEntry entry) throws IOException;
     }
 
-    /** A test that holds for the newer batches of a partition and not for its older ones. */
+    /** A predicate that is false for a partition's older batches and true for its newer batches. */
     interface BatchTest {
         boolean holds(RowCursor batch, long argument);
     }
@@ -42,26 +42,28 @@ public final class SegmentIndex implements AutoCloseable {
     }
 
     /**
-     * Opens an index file and checks header and size; its pages are checked when read.
+     * Opens an index file and validates its header and size. Pages are verified when they are read.
      *
-     * @throws CorruptIndexException for contents that cannot be used, here and in every lookup: rebuild the file from
-     *     its segment
+     * @throws CorruptIndexException if the contents are invalid, here or in any lookup; rebuild the file from its
+     *     segment
      */
     public static SegmentIndex open(Path path) throws IOException {
         return open(path, () -> {});
     }
 
-    /** As {@link #open(Path)}; {@code onDamage} is told, on the thread that reads, whenever contents cannot be used. */
+    /**
+     * Like {@link #open(Path)}, and runs {@code onDamage} on the reading thread whenever invalid contents are found.
+     */
     public static SegmentIndex open(Path path, Runnable onDamage) throws IOException {
         return of(RowFile.open(path, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
     }
 
     /**
-     * Opens an index that is a part of a file.
+     * Opens an index that is embedded in a file.
      *
-     * @param channel of the file; closed with the index, or when it cannot be used
-     * @param start where it begins
-     * @param bytes of the index
+     * @param channel the file; closed with the index, or if the index is invalid
+     * @param start the position of the index
+     * @param bytes the size of the index
      */
     public static SegmentIndex open(Path path, FileChannel channel, long start, long bytes, Runnable onDamage)
             throws IOException {
@@ -104,17 +106,17 @@ public final class SegmentIndex implements AutoCloseable {
         return info;
     }
 
-    /** Number of partitions in the segment. */
+    /** Returns the number of partitions in the segment. */
     public int partitions() {
         return directory.size();
     }
 
-    /** Number of batches in the segment. */
+    /** Returns the number of batches in the segment. */
     public int batches() {
         return (int) batches.rows();
     }
 
-    /** Where to find entries by LSN; {@link LsnMarks#NONE} in a file that has none. Reads them all, 255 a page. */
+    /** Reads all LSN marks (255 per page). Returns {@link LsnMarks#NONE} if the file has none. */
     public LsnMarks marks() throws IOException {
         Optional<Section> section = file.section(IndexFormat.MARKS, IndexFormat.MARK_BYTES);
         if (section.isEmpty()) {
@@ -140,7 +142,7 @@ public final class SegmentIndex implements AutoCloseable {
         return directory;
     }
 
-    /** What the segment holds of a partition. Reads one page for each level of the directory, three as a rule. */
+    /** Returns a partition's directory entry. Reads one page per directory level, typically three. */
     public Optional<DirectoryEntry> find(long idMsb, long idLsb, int partition) throws IOException {
         return find(new RowCursor(), new PartitionKey(idMsb, idLsb, partition));
     }
@@ -149,7 +151,7 @@ public final class SegmentIndex implements AutoCloseable {
         return directory.find(cursor, key);
     }
 
-    /** Visits the directory in order of topic id (unsigned), partition. */
+    /** Visits the directory entries in order of topic id (unsigned) and partition. */
     public void forEach(Visitor visitor) throws IOException {
         RowCursor cursor = new RowCursor();
         for (int row = 0; row < directory.size(); row++) {
@@ -162,15 +164,15 @@ public final class SegmentIndex implements AutoCloseable {
     /** Visits batches. */
     public interface BatchVisitor {
         /**
-         * Called for each.
+         * Visits one batch.
          *
-         * @param lsn of its entry, -1 where the index does not say
-         * @param offsets how many it has
+         * @param lsn the LSN of its entry, or -1 if the index does not store it
+         * @param offsets the number of offsets in the batch
          */
         void visit(int row, long lsn, long baseOffset, long offsets, long position, int size) throws IOException;
     }
 
-    /** Visits the batches of a partition, by ascending offsets; a cursor serves for many. */
+    /** Visits a partition's batches in offset order. The cursor can be reused across calls. */
     public void forEachBatch(RowCursor cursor, DirectoryEntry entry, BatchVisitor visitor) throws IOException {
         for (int row = entry.firstRow(); row < entry.firstRow() + entry.batches(); row++) {
             seek(cursor, row);
@@ -180,23 +182,23 @@ public final class SegmentIndex implements AutoCloseable {
         }
     }
 
-    /** Whether it knows the LSNs of the batches' entries. */
+    /** Returns whether the index stores the LSN of each batch. */
     public boolean hasLsns() {
         return batches.rowBytes() >= IndexFormat.BATCH_WITH_LSN_BYTES;
     }
 
-    /** Key of the partition {@code row} of the directory. */
+    /** Returns the key in a row of the directory. */
     public PartitionKey key(int row) throws IOException {
         DirectoryEntry entry = directory.entry(new RowCursor(), row);
         return new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
     }
 
-    /** Batch {@code row} of the file; the rows of an entry are {@code firstRow ... firstRow + batches - 1}. */
+    /** Returns the batch in a row. A directory entry's rows are {@code firstRow ... firstRow + batches - 1}. */
     public BatchLocation batch(int row) throws IOException {
         return batch(new RowCursor(), row);
     }
 
-    /** The same with a cursor that serves for many. */
+    /** Like {@link #batch(int)}, with a reusable cursor. */
     public BatchLocation batch(RowCursor cursor, int row) throws IOException {
         cursor.seek(file, batches, row);
         return new BatchLocation(
@@ -213,7 +215,7 @@ public final class SegmentIndex implements AutoCloseable {
         cursor.seek(file, batches, row);
     }
 
-    /** LSN of the batch's entry, -1 where the index does not say. */
+    /** Returns the LSN of the batch's entry, or -1 if the index does not store it. */
     long lsn(RowCursor batch) {
         return hasLsns() ? batch.getLong(IndexFormat.BATCH_LSN) : -1;
     }
@@ -230,7 +232,7 @@ public final class SegmentIndex implements AutoCloseable {
         return Integer.toUnsignedLong(batch.getInt(IndexFormat.BATCH_POSITION));
     }
 
-    /** Row of the newest batch with a base offset at or below {@code offset}, or -1. */
+    /** Returns the row of the newest batch with a base offset at or below {@code offset}, or -1. */
     public int floor(DirectoryEntry entry, long offset) throws IOException {
         return floor(new RowCursor(), entry, offset);
     }
@@ -242,26 +244,23 @@ public final class SegmentIndex implements AutoCloseable {
         return floor < entry.firstRow() ? NONE : floor;
     }
 
-    /** Row of the oldest batch that ends at or after {@code offset}, or -1. */
+    /** Returns the row of the oldest batch that ends at or after {@code offset}, or -1. */
     int ceiling(RowCursor cursor, DirectoryEntry entry, long offset) throws IOException {
         return oldestWhere(cursor, entry, (batch, limit) -> lastOffset(batch) >= limit, offset, guess(entry, offset));
     }
 
-    /** Where a batch would be if all held the same number of offsets. */
+    /** Estimates the row of an offset, assuming that all batches hold the same number of offsets. */
     private static int guess(DirectoryEntry entry, long offset) {
         double part = (double) (offset - entry.firstOffset()) / (entry.lastOffset() - entry.firstOffset() + 1);
         return entry.firstRow() + (int) (Math.max(0, Math.min(1, part)) * (entry.batches() - 1));
     }
 
-    /** Row of the oldest batch of an entry that passes the test, or -1. */
+    /** Returns the row of the entry's oldest batch that passes the test, or -1. */
     int oldestWhere(RowCursor cursor, DirectoryEntry entry, BatchTest test, long argument) throws IOException {
         return oldestWhere(cursor, entry, test, argument, entry.firstRow() + entry.batches() / 2);
     }
 
-    /**
-     * Binary search that begins at a guess and strays from it by doubling steps, so that a good one costs a page or
-     * two.
-     */
+    /** Runs a galloping search from the guessed row, so that a good guess costs one or two pages. */
     private int oldestWhere(RowCursor cursor, DirectoryEntry entry, BatchTest test, long argument, int guess)
             throws IOException {
         int end = entry.firstRow() + entry.batches();
@@ -286,12 +285,12 @@ public final class SegmentIndex implements AutoCloseable {
         return low == end ? NONE : low;
     }
 
-    /** Reads and checks every page. */
+    /** Reads and verifies every page. */
     public void verify() throws IOException {
         file.verify();
     }
 
-    /** Closes the file. Whoever shares the index sees to it that no lookup is under way. */
+    /** Closes the file. The caller must ensure that no lookup is in progress. */
     @Override
     public void close() throws IOException {
         file.close();

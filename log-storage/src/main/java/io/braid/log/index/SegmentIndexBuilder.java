@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Makes an index without the shard's tables: that of a sorted segment, or a lost one from scanned entries. Owned by one
- * thread.
+ * Builds an index without the shard's tables, either for a sorted segment or to replace a lost index from scanned
+ * entries. Owned by one thread.
  */
 public final class SegmentIndexBuilder {
-    /** Finds a partition's newest segment below the one that is built, -1 none. */
+    /** Finds a partition's newest segment before the one being indexed, or returns -1. */
     public interface PreviousSegment {
         int of(long idMsb, long idLsb, int partition) throws IOException;
     }
@@ -20,16 +20,20 @@ public final class SegmentIndexBuilder {
     private final PartitionTable partitions = new PartitionTable();
     private final ActiveIndex index;
     private final PreviousSegment previous;
-    /** Of the batches, by row; empty as long as none was given. */
+    /** The LSN of each batch by row; empty until one is supplied. */
     private long[] lsns = new long[0];
 
-    /** @param segment ordinal, the first one for a merged segment */
+    /**
+     * Creates an empty builder.
+     *
+     * @param segment the ordinal; for a merged segment, the first ordinal that it covers
+     */
     public SegmentIndexBuilder(int segment, PreviousSegment previous) {
         this.index = new ActiveIndex(segment);
         this.previous = previous;
     }
 
-    /** Adds a batch; the batches of one partition come in the order of their offsets. */
+    /** Adds a batch. Each partition's batches must be added in offset order. */
     public void add(
             long idMsb,
             long idLsb,
@@ -49,7 +53,7 @@ public final class SegmentIndexBuilder {
         index.add(partitions, row, baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp);
     }
 
-    /** As above, for a sorted segment, whose index keeps the LSNs. */
+    /** Adds a batch with its LSN, which the index of a sorted segment stores. */
     public void add(
             long idMsb,
             long idLsb,
@@ -70,23 +74,24 @@ public final class SegmentIndexBuilder {
         add(idMsb, idLsb, partition, baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp);
     }
 
-    /** As {@link ActiveIndex#mark}. */
+    /** See {@link ActiveIndex#mark}. */
     public void mark(long lsn, long framePosition) {
         index.mark(lsn, framePosition);
     }
 
-    /** Writes the file as {@link SegmentIndexWriter#write} does; returns its size in bytes. */
+    /** Writes the index file like {@link SegmentIndexWriter#write} and returns its size in bytes. */
     public long write(Path file, SegmentInfo info, SegmentIndexes older) throws IOException {
         return new SegmentIndexWriter(info, partitions.snapshot(), index.view(), lsns, older).write(file);
     }
 
-    /** Writes the index into a file, from a position on, and does not force it; returns its size in bytes. */
+    /** Writes the index into a file at the given position, without an fsync, and returns its size in bytes. */
     public long write(FileChannel into, long at, SegmentInfo info, SegmentIndexes older) throws IOException {
         return new SegmentIndexWriter(info, partitions.snapshot(), index.view(), lsns, older).write(into, at);
     }
 
     /**
-     * Searches the segments {@code below - 1, ..., oldest} one after the other: slow, for the repair of a lost index.
+     * Returns a finder that searches the segments {@code below - 1, ..., oldest} in turn. It is slow and meant for
+     * rebuilding a lost index.
      */
     public static PreviousSegment searching(SegmentIndexes older, int oldest, int below) {
         return (idMsb, idLsb, partition) -> {

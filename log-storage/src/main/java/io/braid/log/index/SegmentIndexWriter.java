@@ -14,18 +14,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes index files. Any thread; blocks. */
+/** Writes index files. May run on any thread; blocks. */
 public final class SegmentIndexWriter {
     private final SegmentInfo info;
     private final PartitionTableSnapshot partitions;
     private final ActiveIndexView index;
-    /** Of the batches, by row; empty unless the segment is sorted. */
+    /** The LSN of each batch by row; empty unless the segment is sorted. */
     private final long[] lsns;
 
     private final SegmentLinks links;
-    /** Rows of the partitions that are in the segment, sorted by key. */
+    /** The table rows of the partitions in the segment, sorted by key. */
     private final int[] sorted;
-    /** Number of batches of each of them. */
+    /** The number of batches of each partition in {@link #sorted}. */
     private final int[] counts;
 
     SegmentIndexWriter(
@@ -44,12 +44,12 @@ public final class SegmentIndexWriter {
     }
 
     /**
-     * Writes the index of a rolled segment, atomically (temporary file, force, rename, force of the directory).
+     * Writes the index of a rolled segment atomically (temporary file, fsync, rename, directory fsync).
      *
-     * @param partitions taken when the segment was rolled, before the next segment got its first row
-     * @param index of the segment, with all its rows
-     * @param older finds the earlier sealed segments: segments must be sealed in order
-     * @return size of the file in bytes
+     * @param partitions a snapshot taken when the segment rolled, before any append to the next segment
+     * @param index the segment's complete in-memory index
+     * @param older finds the earlier sealed segments; segments must be sealed in order
+     * @return the file size in bytes
      */
     public static long write(
             Path file, SegmentInfo info, PartitionTableSnapshot partitions, ActiveIndexView index, SegmentIndexes older)

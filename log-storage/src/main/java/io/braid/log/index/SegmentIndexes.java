@@ -6,20 +6,21 @@ import java.util.Optional;
 /** Finds the index file of a sealed segment. Must be safe for the threads that use the lookups. */
 public interface SegmentIndexes {
     /**
-     * The open index of the segment (or of the rewritten segment that replaced it); empty when the segment was
+     * Returns the open index of the segment or of the rewritten segment that replaced it, or empty if the segment was
      * deleted.
      */
     Optional<SegmentIndex> find(int segment) throws IOException;
 
     /**
-     * Where a partition goes on before a segment that does not hold it: the newest older one that does, if batches of that segment were lost; else -1, as the
-     * partition begins behind it. Blocks.
+     * Resolves a link to a segment that does not hold the partition. If that segment lost batches, returns the newest
+     * older segment that holds the partition. Otherwise returns -1, because the partition starts after that segment.
+     * Blocks.
      */
     default int behindLost(int segment, PartitionKey key) throws IOException {
         return -1;
     }
 
-    /** The compacted segments that go with them. */
+    /** Returns the matching snapshot of compacted segments. */
     default CompactedSegments compacted() {
         return CompactedSegments.NONE;
     }

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds what a new directory entry takes over from the partition's earlier segments: where it jumps to, and the
- * running maximum. Asked by ascending keys. Owned by one thread; blocks.
+ * Derives a new directory entry's jump link and running maximum timestamp from the partition's earlier segments. Keys
+ * must be queried in ascending order. Owned by one thread; blocks.
  */
 final class SegmentLinks {
-    /** Open directories at a time; a pair of pages each. */
+    /** The maximum number of cached directory searches, each holding two pages. */
     private static final int MAX_SEARCHES = 64;
 
     /**
-     * Links of an entry.
+     * The links of a directory entry.
      *
-     * @param previousSegment -1 when the chain begins here
-     * @param runningMaxTimestamp of the earlier segments
+     * @param previousSegment the previous segment, or -1 if the chain starts here
+     * @param runningMaxTimestamp the highest timestamp in the earlier segments
      */
     record Links(int previousSegment, int jumpSegment, int jumpRank, long runningMaxTimestamp) {
         static final Links NONE = new Links(-1, -1, 0, Long.MIN_VALUE);
@@ -38,7 +38,7 @@ final class SegmentLinks {
     }
 
     /**
-     * The links of an entry whose previous segment is {@code linked}; {@link Links#NONE} when that was
+     * Returns the links of an entry whose previous segment is {@code linked}, or {@link Links#NONE} if that segment was
      * deleted.
      */
     Links of(PartitionKey key, int linked) throws IOException {

@@ -3,54 +3,54 @@ package io.braid.log.index;
 import java.io.IOException;
 import java.util.Optional;
 
-/** What one segment holds of a partition, with links to the partition's earlier segments. Used by one thread. */
+/** A partition's batches in one segment, with links to its earlier segments. Used by one thread. */
 interface SegmentPart {
-    /** Ordinal of the (first) segment. */
+    /** Returns the segment's first ordinal. */
     int segment();
 
     boolean inMemory();
 
     long firstOffset();
 
-    /** Inclusive. */
+    /** Returns the last offset, inclusive. */
     long lastOffset();
 
     int lastLeaderEpoch();
 
     long bytes();
 
-    /** Of the batches in this segment. */
+    /** Returns the partition's highest timestamp in this segment. */
     long maxTimestamp();
 
-    /** Wall-clock time when the segment was sealed, Long.MAX_VALUE before that. */
+    /** Returns the wall-clock time at which the segment was sealed, or {@code Long.MAX_VALUE} if it is unsealed. */
     long sealedMs();
 
-    /** The partition's segment before this one; empty when there is none, or it was deleted. */
+    /** Returns the partition's previous segment, or empty if there is none or it was deleted. */
     Optional<SegmentPart> previous() throws IOException;
 
-    /** An earlier segment; empty when there is no shortcut. */
+    /** Returns the target of the jump link, or empty if there is no shortcut. */
     Optional<SegmentPart> jump() throws IOException;
 
     Optional<BatchLocation> floor(long offset) throws IOException;
 
-    /** Oldest batch with a greater epoch. */
+    /** Returns the oldest batch with a higher epoch. */
     Optional<BatchLocation> firstAfterEpoch(int leaderEpoch) throws IOException;
 
-    /** Oldest batch from {@code fromOffset} on that has a timestamp of at least {@code timestamp}. */
+    /** Returns the oldest batch at or after {@code fromOffset} with a timestamp of at least {@code timestamp}. */
     Optional<BatchLocation> firstWithTimestamp(long timestamp, long fromOffset) throws IOException;
 
     /**
-     * Oldest batch with the greatest timestamp of those from {@code fromOffset} on that begin before {@code
-     * endOffset}.
+     * Returns the oldest batch with the highest timestamp among the batches at or after {@code fromOffset} that start
+     * before {@code endOffset}.
      */
     Optional<BatchLocation> withMaxTimestamp(long fromOffset, long endOffset) throws IOException;
 
-    /** Batches in order, from the one that contains {@code offset} or the first after it. */
+    /** Returns the batches in order, starting with the one that contains {@code offset} or the first after it. */
     BatchRun from(long offset) throws IOException;
 
-    /** Batches of one part, in order. */
+    /** Iterates over the batches of one part in order. */
     interface BatchRun {
-        /** The next batch, false at the end. */
+        /** Loads the next batch into the cursor. Returns false at the end. */
         boolean next(BatchCursor into) throws IOException;
     }
 }

@@ -4,7 +4,7 @@ import io.braid.log.rows.RowCursor;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Walks the partitions of a sealed segment's index in the order of their keys. Owned by one thread; blocks. */
+/** Iterates over the partitions of a sealed segment's index in key order. Owned by one thread; blocks. */
 public final class SegmentWalk {
     private final SegmentIndex index;
     private final RowCursor directory = new RowCursor();
@@ -16,7 +16,7 @@ public final class SegmentWalk {
         this.index = index;
     }
 
-    /** Goes to the next partition; empty at the end. */
+    /** Advances to the next partition. Returns empty at the end. */
     public Optional<DirectoryEntry> next() throws IOException {
         if (row < index.partitions()) {
             row++;
@@ -25,7 +25,7 @@ public final class SegmentWalk {
         return Optional.ofNullable(entry);
     }
 
-    /** Batch {@code i} of the partition that {@link #next} went to. */
+    /** Returns batch {@code i} of the current partition. */
     public BatchLocation batch(int i) throws IOException {
         return index.batch(batches, entry.firstRow() + i);
     }

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * For each partition where its runs of compacted segments end; found from the files alone. A run counts from where newer ones end on. Read-only once made;
- * one thread.
+ * The end offset of each partition in each run of compacted segments, derived from the files alone. A run's batches are
+ * live only from the end offset of newer runs on. Read-only after construction; used by one thread.
  */
 final class CompactedEnds {
-    /** By run: next offset is where a partition ends. */
+    /** One table per run, whose next offsets are the partitions' end offsets. */
     private final Map<Integer, PartitionTable> runs = new HashMap<>();
 
     /** Reads the segments; blocks. */
@@ -41,17 +41,20 @@ final class CompactedEnds {
         return read;
     }
 
-    /** Below it a partition's batches in other than compacted segments are dead; 0 when it has no compacted ones. */
+    /**
+     * Returns the offset below which a partition's batches outside compacted segments are dead, or 0 if it has no
+     * compacted batches.
+     */
     long endOffset(long idMsb, long idLsb, int partition) {
         return endBehind(-1, idMsb, idLsb, partition);
     }
 
-    /** Whether a batch of a run counts. */
+    /** Returns whether a batch in a run has not been superseded by a newer run. */
     boolean counts(int run, long idMsb, long idLsb, int partition, long lastOffset) {
         return lastOffset >= endBehind(run, idMsb, idLsb, partition);
     }
 
-    /** Where the runs after one end. */
+    /** Returns the highest end offset of the partition in the runs after the given one. */
     private long endBehind(int run, long idMsb, long idLsb, int partition) {
         long end = 0;
         for (Map.Entry<Integer, PartitionTable> one : runs.entrySet()) {

@@ -3,13 +3,13 @@ package io.braid.log.inspect;
 import java.nio.file.Path;
 
 /**
- * A checkpoint that can be read.
+ * A summary of a readable checkpoint.
  *
- * @param lsn entries below it are in its tables
- * @param fileBytes length of the file
- * @param partitions in its table
- * @param producers of all partitions
- * @param leaderEpochs in the epoch table
+ * @param lsn the checkpoint covers the entries below this LSN
+ * @param fileBytes the file size
+ * @param partitions the number of partitions
+ * @param producers the number of producers across all partitions
+ * @param leaderEpochs the number of leader epochs
  */
 public record InspectedCheckpoint(
         Path file, long lsn, long fileBytes, int partitions, int producers, int leaderEpochs) {}

@@ -6,15 +6,16 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * An entry as {@link LogInspection} finds it, with good checksums.
+ * An entry with valid checksums, found by {@link LogInspection}.
  *
- * @param file its segment's
- * @param position of its header; in a rewritten segment, of the batch
- * @param lsn 0 in a compacted segment
- * @param type as in docs/internals/on-disk-format.md: batch, epoch-start, log-start, topic-deleted, truncation
- * @param leaderEpoch it was written in
- * @param offset base offset of a batch; of a log start the new one
- * @param batch the record batch, between position and limit, good until the visitor returns; empty for other entries
+ * @param file the segment file
+ * @param position the position of the entry header, or of the batch in a rewritten segment
+ * @param lsn the entry's LSN; 0 in a compacted segment
+ * @param type batch, epoch-start, log-start, topic-deleted or truncation, as in docs/internals/on-disk-format.md
+ * @param leaderEpoch the leader epoch in which the entry was written
+ * @param offset the base offset of a batch, or the new offset of a log start entry
+ * @param batch the record batch between position and limit, valid until the visitor returns; empty for other
+ *     entries
  */
 public record InspectedEntry(
         Path file,

@@ -3,20 +3,21 @@ package io.braid.log.inspect;
 import java.nio.file.Path;
 
 /**
- * What is in a segment.
+ * A summary of a segment.
  *
- * @param state {@code sealed}, {@code unsealed} (still one of Chronicle's files), {@code rewritten} or {@code compacted}
- * @param ordinal first one, of a rewritten segment; of a compacted one 2^30 and its number
- * @param firstLsn of its entries, -1 when it has none or is compacted
- * @param endLsn exclusive, -1 when it has none or is compacted
- * @param fileBytes length of the file
- * @param entries with good checksums
- * @param batches of them
- * @param records in those
- * @param partitions that have batches in it
- * @param liveBytes of batches that may still be read
- * @param deadBytes of batches below their partition's log start, or of partitions that are gone or count in compacted segments
- * @param problems found in it
+ * @param state {@code sealed}, {@code unsealed} (still a Chronicle file), {@code rewritten} or {@code compacted}
+ * @param ordinal the segment's first ordinal; for a compacted segment, 2^30 plus its number
+ * @param firstLsn the first LSN, or -1 if the segment is empty or compacted
+ * @param endLsn the exclusive end LSN, or -1 if the segment is empty or compacted
+ * @param fileBytes the file size
+ * @param entries the number of entries with valid checksums
+ * @param batches the number of batches among these entries
+ * @param records the number of records in these batches
+ * @param partitions the number of partitions with batches in the segment
+ * @param liveBytes the size of the batches that are still readable
+ * @param deadBytes the size of the batches that are below their log start offset, deleted, or superseded by
+ *     compacted segments
+ * @param problems the number of problems found
  */
 public record InspectedSegment(
         Path file,

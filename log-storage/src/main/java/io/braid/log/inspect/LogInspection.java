@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Looks into the files of one shard's log without opening the log: reads all of them, checks every checksum and that they agree,
- * and changes nothing. Of a log in use it may find the end in the middle of a change. Used once, by one thread; blocks.
+ * Inspects the files of a shard's log without opening the log or changing anything. Reads every file, verifies every
+ * checksum, and checks that the files are consistent with each other. If the log is in use, its end may be in the
+ * middle of a change. Used once, by one thread; blocks.
  */
 public final class LogInspection {
     private final LogFiles files;
@@ -30,19 +31,19 @@ public final class LogInspection {
     }
 
     /**
-     * Reads everything in a shard's directory.
+     * Inspects all files in a shard's directory.
      *
-     * @param directory {@code shards/ID} of a data directory
-     * @throws IOException a file cannot be read at all; what is wrong inside of files goes to the visitor
+     * @param directory the {@code shards/ID} subdirectory of a data directory
+     * @throws IOException if a file cannot be read at all; corrupt contents are reported to the visitor
      */
     public static void inspect(Path directory, LogVisitor visitor) throws IOException {
         new LogInspection(directory, visitor).inspect();
     }
 
     /**
-     * The shards' directories in a data directory, or the directory itself where it is a shard's.
+     * Returns the shard directories of a data directory, or the directory itself if it is a shard directory.
      *
-     * @throws IOException it is neither
+     * @throws IOException if it is neither
      */
     public static List<Path> shardDirectories(Path directory) throws IOException {
         Path shards = directory.resolve("shards");
@@ -57,7 +58,7 @@ public final class LogInspection {
         if (!files.exists()
                 && files.sealedSegments().isEmpty()
                 && files.unsealedSegments().isEmpty()) {
-            throw new IOException(directory + " is neither a data directory nor that of a shard's log");
+            throw new IOException(directory + " is neither a data directory nor a shard directory");
         }
         return List.of(directory);
     }
@@ -117,12 +118,12 @@ public final class LogInspection {
         if (found.isPresent()
                 || !files.sealedSegments().isEmpty()
                 || !files.sortedFiles().isEmpty()) {
-            visitor.onProblem(new LogProblem(files.properties(), 0, "missing or damaged; a node writes it anew"));
+            visitor.onProblem(new LogProblem(files.properties(), 0, "missing or corrupt; the node will rewrite it"));
         }
         return found.orElse(0);
     }
 
-    /** Tells of all, and returns the newest that can be read. */
+    /** Reports all checkpoints and returns the newest readable one. */
     private Optional<Checkpoint> checkpoints() throws IOException {
         Optional<Checkpoint> newest = Optional.empty();
         for (Path path : files.checkpoints()) {
@@ -132,7 +133,7 @@ public final class LogInspection {
                 Checkpoint read = loaded.checkpoint().get();
                 if (read.at().lsn() != LogFiles.checkpointLsn(path)) {
                     visitor.onProblem(new LogProblem(
-                            path, 0, "stands for LSN " + read.at().lsn()));
+                            path, 0, "contains LSN " + read.at().lsn() + ", which does not match its name"));
                 }
                 visitor.onCheckpoint(new InspectedCheckpoint(
                         path,
@@ -151,7 +152,7 @@ public final class LogInspection {
         Path path = files.manifest();
         Optional<SegmentManifest> read = ManifestFile.read(files);
         if (read.isEmpty()) {
-            visitor.onProblem(new LogProblem(path, 0, "damaged; a node makes it anew from the segments"));
+            visitor.onProblem(new LogProblem(path, 0, "corrupt; the node will rebuild it from the segments"));
             return SegmentManifest.EMPTY;
         }
         if (Files.exists(path)) {
@@ -160,12 +161,12 @@ public final class LogInspection {
         return read.get();
     }
 
-    /** The files that count, in log order. */
+    /** Returns the valid segment files in log order. */
     private List<SegmentPath> segments(SegmentManifest manifest) throws IOException {
         List<SegmentPath> found = new ArrayList<>();
         for (SegmentManifest.Sorted segment : manifest.segments()) {
             if (!Files.exists(path(segment))) {
-                visitor.onProblem(new LogProblem(path(segment), 0, "missing, though the manifest names it"));
+                visitor.onProblem(new LogProblem(path(segment), 0, "missing, but listed in the manifest"));
             } else if (!segment.isCompacted()) {
                 found.add(new SegmentPath(
                         path(segment), SegmentPath.REWRITTEN, segment.firstOrdinal(), 0, segment.firstLsn()));

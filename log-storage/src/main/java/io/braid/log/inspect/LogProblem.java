@@ -3,11 +3,11 @@ package io.braid.log.inspect;
 import java.nio.file.Path;
 
 /**
- * Something wrong in the files of a log.
+ * A problem in the files of a log.
  *
- * @param file it is in
- * @param position in the file, in bytes; 0 when it concerns the file as a whole
- * @param what for people, one line
+ * @param file the affected file
+ * @param position the byte position in the file, or 0 if the entire file is affected
+ * @param what a one-line description
  */
 public record LogProblem(Path file, long position, String what) {
     @Override

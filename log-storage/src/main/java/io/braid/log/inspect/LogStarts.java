@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The partitions of a log and their log starts, by its checkpoint and the entries after it. Read-only; one thread;
- * blocks.
+ * The partitions of a log and their log start offsets, derived from its checkpoint and the later entries. Read-only;
+ * used by one thread; blocks.
  */
 final class LogStarts {
     private final PartitionTable partitions;
@@ -72,7 +72,7 @@ final class LogStarts {
         }
     }
 
-    /** Whether the log still has a partition: it goes with its topic, and whatever is left of it in segments is dead. */
+    /** Returns whether the partition still exists. Once its topic is deleted, its remaining batches are dead. */
     boolean has(long idMsb, long idLsb, int partition) {
         return partitions.find(idMsb, idLsb, partition) >= 0;
     }

@@ -2,21 +2,21 @@ package io.braid.log.inspect;
 
 import java.nio.file.Path;
 
-/** Told what is found, in the order of the log. */
+/** Receives the findings of an inspection in log order. */
 public interface LogVisitor {
     default void onCheckpoint(InspectedCheckpoint checkpoint) {}
 
     /**
-     * Told before any segment.
+     * Called before any segment.
      *
-     * @param next number of the next rewrite
-     * @param rewrittenSegments that count
+     * @param next the number of the next rewrite
+     * @param rewrittenSegments the number of segments listed in the manifest
      */
     default void onManifest(Path file, long next, int rewrittenSegments) {}
 
     default void onEntry(InspectedEntry entry) {}
 
-    /** After the segment's entries. */
+    /** Called after the segment's entries. */
     default void onSegment(InspectedSegment segment) {}
 
     default void onProblem(LogProblem problem) {}

@@ -26,22 +26,23 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
-/** Reads the segments of a log one after the other for {@link LogInspection}, with their indexes. One thread; blocks. */
+/** Reads a log's segments and their indexes in order for {@link LogInspection}. Used by one thread; blocks. */
 final class SegmentInspection {
     private final LogVisitor visitor;
     private final int logTag;
     private final LogStarts starts;
     private final CompactedEnds compacted;
     private final Optional<Checkpoint> checkpoint;
-    /** Segments of which nothing is in an index file yet begin here. */
+    /** The first segment that may not have an index file yet. */
     private final int unindexedFrom;
 
     private long nextLsn = -1;
 
     /**
-     * @param starts from where on partitions can be read
-     * @param compacted what of them counts in compacted segments
-     * @param unindexedFrom segments from this ordinal on need no index file: a process that was killed had not written it yet
+     * @param starts the log start offsets
+     * @param compacted the end offsets of the partitions in compacted segments
+     * @param unindexedFrom the first ordinal that needs no index file, because a killed process may not have
+     *     written it yet
      */
     SegmentInspection(
             LogVisitor visitor,
@@ -58,7 +59,7 @@ final class SegmentInspection {
         this.unindexedFrom = unindexedFrom;
     }
 
-    /** Reads a segment that is there. */
+    /** Inspects a segment whose file exists. */
     void inspect(SegmentPath segment) throws IOException {
         SegmentTally tally = new SegmentTally(starts);
         long bytes;
@@ -70,7 +71,7 @@ final class SegmentInspection {
                 appended(segment, tally);
             }
         } catch (NoSuchFileException e) {
-            return; // deleted, or sealed under another name, while we were looking
+            return; // deleted, or sealed under another name, during the inspection
         }
         if (!segment.is(UNSEALED)) {
             index(segment, tally, bytes);
@@ -78,7 +79,9 @@ final class SegmentInspection {
         visitor.onSegment(tally.segment(segment, bytes));
     }
 
-    /** Tells of a segment of which only the index is there, unless it held nothing live: then it was about to be deleted. */
+    /**
+     * Reports a segment of which only the index exists, unless it held no live data and was therefore being deleted.
+     */
     void inspectLost(LogFiles.Sealed lost) throws IOException {
         try (SegmentIndex index = SegmentIndex.open(LogFiles.index(lost.path()))) {
             if (!holdsLive(index)) {
@@ -121,7 +124,7 @@ final class SegmentInspection {
         }
     }
 
-    /** Goes on behind what is no good entry, and tells of it; false at the segment's end. */
+    /** Reports and skips corrupt bytes. Returns false at the end of the segment. */
     private boolean skipsDamage(
             SegmentPath segment, SegmentTally tally, EntryScanner scanner, EntryScanner.Step step, long size)
             throws IOException {
@@ -130,12 +133,12 @@ final class SegmentInspection {
             return false;
         }
         if (scanner.search(EntryScanner.ANY_LSN)) {
-            problem(tally, segment.path(), at, "no good entry up to " + scanner.entryPosition());
+            problem(tally, segment.path(), at, "no valid entry up to " + scanner.entryPosition());
             return true;
         }
         boolean sealed = !segment.is(UNSEALED);
         if (sealed || step == EntryScanner.Step.INVALID) {
-            problem(tally, segment.path(), at, "no good entry from here on" + (sealed ? "" : "; the log may end here"));
+            problem(tally, segment.path(), at, "no valid entry after this position" + (sealed ? "" : "; the log may end here"));
         }
         return false;
     }
@@ -172,11 +175,11 @@ final class SegmentInspection {
                 batch));
     }
 
-    /** Checks that an LSN follows the one before. */
+    /** Checks that an LSN follows the previous one. */
     private void lsn(SegmentPath segment, SegmentTally tally, long lsn, long following, long position) {
         boolean truncation = following == lsn;
         if (!truncation && nextLsn >= 0 && lsn != nextLsn && (tally.entries > 0 || lsn < nextLsn)) {
-            problem(tally, segment.path(), position, "LSN " + lsn + " where " + nextLsn + " is due");
+            problem(tally, segment.path(), position, "found LSN " + lsn + " but expected " + nextLsn);
         }
         nextLsn = following;
         tally.onEntry(lsn, following);
@@ -210,8 +213,7 @@ final class SegmentInspection {
                         tally,
                         segment.path(),
                         position,
-                        "offset " + lastOffset + " of " + HeldBatches.partition(idMsb, idLsb, partition)
-                                + ", whose next one is " + table.nextOffset(row) + " by the checkpoint");
+                        "offset " + lastOffset + " of " + HeldBatches.partition(idMsb, idLsb, partition) + " is beyond the checkpoint's log end offset " + table.nextOffset(row));
             }
         }
     }
@@ -220,7 +222,7 @@ final class SegmentInspection {
         if (!ReleasedCompaction.is(segment.path())) {
             try (SortedFile file = SortedFile.open(segment.path(), logTag)) {
                 if (file.info().isEmpty()) {
-                    problem(tally, segment.path(), 0, "the file's header is damaged");
+                    problem(tally, segment.path(), 0, "the file header is corrupt");
                 }
             }
         }
@@ -257,7 +259,7 @@ final class SegmentInspection {
             public void onControl(ByteBuffer entry) {
                 long lsn = EntryHeader.lsn(entry, 0);
                 if (!EntryHeader.plausible(entry, 0) || !EntryHeader.verifyCrc(entry, 0, new CRC32C())) {
-                    problem(tally, segment.path(), 0, "an entry without a batch has a wrong checksum");
+                    problem(tally, segment.path(), 0, "a non-batch entry has a checksum mismatch");
                     return;
                 }
                 tally.onEntry(lsn, lsn + 1);
@@ -281,7 +283,7 @@ final class SegmentInspection {
         nextLsn = segment.is(COMPACTED) ? nextLsn : Math.max(nextLsn, tally.endLsn());
     }
 
-    /** Checks every page of the index, and that it knows of just the batches that are in the segment. */
+    /** Verifies every page of the index, and that it lists exactly the batches in the segment. */
     private void index(SegmentPath segment, SegmentTally tally, long bytes) throws IOException {
         Path path = LogFiles.index(segment.path());
         try (SegmentIndex index = IndexFile.open(segment.path(), () -> {})) {
@@ -292,22 +294,20 @@ final class SegmentInspection {
                         tally,
                         segment.path(),
                         bytes,
-                        "ends here instead of at " + index.info().endPosition() + "; behind it were "
-                                + HeldBatches.describe(index, bytes, Long.MAX_VALUE));
+                        "ends here instead of at " + index.info().endPosition() + "; the missing part held " + HeldBatches.describe(index, bytes, Long.MAX_VALUE));
             } else if (!known.hasSameBatches(tally)) {
                 problem(
                         tally,
                         path,
                         0,
-                        "knows of " + known.indexable() + " batches, the segment has " + tally.indexable()
-                                + (known.indexable() == tally.indexable() ? " others" : ""));
+                        "lists " + known.indexable() + " batches, but the segment has " + tally.indexable() + (known.indexable() == tally.indexable() ? " different ones" : ""));
             }
         } catch (NoSuchFileException e) {
             if ((segment.isSorted() || segment.ordinal() < unindexedFrom) && tally.isLive()) {
-                problem(tally, path, 0, "missing; a node writes it anew");
+                problem(tally, path, 0, "missing; the node will rebuild it");
             }
         } catch (IOException e) {
-            problem(tally, path, 0, e.getMessage() + "; a node writes it anew");
+            problem(tally, path, 0, e.getMessage() + "; the node will rebuild it");
         }
     }
 }

@@ -3,9 +3,9 @@ package io.braid.log.inspect;
 import java.nio.file.Path;
 
 /**
- * A segment's file.
+ * A segment file.
  *
- * @param run of a compacted segment, else 0
+ * @param run the run of a compacted segment, otherwise 0
  */
 record SegmentPath(Path path, String state, int ordinal, int run, long firstLsn) {
     static final String COMPACTED = "compacted";
@@ -17,7 +17,7 @@ record SegmentPath(Path path, String state, int ordinal, int run, long firstLsn)
         return state.equals(one);
     }
 
-    /** Whether it is sorted by partition. */
+    /** Returns whether the segment is sorted by partition. */
     boolean isSorted() {
         return is(REWRITTEN) || is(COMPACTED);
     }

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Counts what is in a segment, and sums up its batches so that two accounts of them can be compared. Those of partitions that the log no
- * longer has do not count in that: an index that is written after their topic was deleted leaves them out. One thread.
+ * Counts a segment's contents and computes a digest of its batches, so that the segment can be compared with its index.
+ * The digest omits deleted partitions, because an index written after the deletion omits them too. Used by one thread.
  */
 final class SegmentTally {
     private final PartitionTable partitions = new PartitionTable();
@@ -30,7 +30,7 @@ final class SegmentTally {
         this.starts = starts;
     }
 
-    /** What an index file says of its segment. */
+    /** Tallies the batches listed in an index file. */
     static SegmentTally of(SegmentIndex index, LogStarts starts) throws IOException {
         SegmentTally tally = new SegmentTally(starts);
         index.forEach(entry -> {
@@ -52,7 +52,7 @@ final class SegmentTally {
         return tally;
     }
 
-    /** The entry of a batch in a sorted segment; -1 when its LSN is not known. */
+    /** Counts a batch entry of a sorted segment. {@code lsn} is -1 if unknown. */
     void onBatchEntry(long lsn) {
         if (lsn < 0) {
             entries++;
@@ -107,7 +107,7 @@ final class SegmentTally {
         return endLsn;
     }
 
-    /** Batches of partitions that the log has: an index knows of all of them. */
+    /** Returns the number of batches of existing partitions, all of which the index must list. */
     long indexable() {
         return indexable;
     }
@@ -116,7 +116,7 @@ final class SegmentTally {
         return indexable == other.indexable && digest == other.digest;
     }
 
-    /** Whether a batch in it can still be read. */
+    /** Returns whether the segment holds a batch that is still readable. */
     boolean isLive() {
         return liveBytes > 0;
     }

@@ -1,5 +1,5 @@
 /**
- * Looks into the files of a log that need not be open, and says what is there and what is wrong: {@link io.braid.log.inspect.LogInspection}. For the
- * command line.
+ * Reports the contents and problems of a log's files without opening the log; see
+ * {@link io.braid.log.inspect.LogInspection}. Used by the command-line tools.
  */
 package io.braid.log.inspect;

@@ -14,16 +14,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A segment as it was appended, to be merged. It is read once from front to back, which checks every entry and
- * brings it into memory, for the LSNs and for the entries that are no batches. Its owner holds a reference to the file.
- * Used by one thread at a time; blocks.
+ * A merge input that is still in append order. One sequential scan verifies every entry, loads the file into the page
+ * cache, and collects the LSNs and the non-batch entries. The owner holds a reference to the file. Used by one thread
+ * at a time; blocks.
  */
 final class AppendedSource implements MergeSource {
     private final Segment segment;
     private final ControlFilter filter;
     private final EntryScanner scanner;
     private final List<ByteBuffer> controls = new ArrayList<>();
-    /** Of the batches, ascending. */
+    /** The positions of the batches, ascending. */
     private int[] positions = new int[1024];
 
     private long[] lsns = new long[1024];
@@ -54,7 +54,7 @@ final class AppendedSource implements MergeSource {
             if (next == EntryScanner.Step.ENTRY) {
                 take();
             } else if (scanner.endPosition() < segment.endPosition()) {
-                throw new DamagedSegmentException(segment.ordinal(), scanner.position(), "no good entry");
+                throw new DamagedSegmentException(segment.ordinal(), scanner.position(), "no valid entry");
             } else {
                 scanned = true;
             }
@@ -104,7 +104,7 @@ final class AppendedSource implements MergeSource {
                 high = middle - 1;
             }
         }
-        throw new DamagedSegmentException(segment.ordinal(), position, "the index leads to no entry");
+        throw new DamagedSegmentException(segment.ordinal(), position, "the index does not point to an entry");
     }
 
     @Override

@@ -17,8 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The compacted segments that one pass makes. Each counts as soon as it is whole, however much of its last partition is still to come: so a large
- * partition is compacted in pieces, and takes no more space than one of them. Used by one thread; blocks.
+ * Writes the compacted segments of one pass. Each segment takes effect as soon as it is complete, even if its last
+ * partition continues in the next one. A large partition is therefore compacted piece by piece and needs extra space
+ * for only one piece. Used by one thread; blocks.
  */
 final class CompactedRun implements MergeOutput, AutoCloseable {
     private final LogFiles files;
@@ -31,9 +32,9 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
     private final List<CompactedSet.Member> done = new ArrayList<>();
 
     private PartitionKey partition;
-    /** Whether the file at hand has batches of the partition. */
+    /** Whether the current file has batches of the current partition. */
     private boolean begun;
-    /** Last partition of the file before. */
+    /** The partition of the last batch written, which may continue in the next file. */
     private PartitionKey goesOn;
 
     private SortedWriter writer;
@@ -41,16 +42,16 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
     private Path file;
     private long bytes;
 
-    /** Told of each segment once the manifest names it. */
+    /** Receives each segment once the manifest lists it. */
     interface Taker {
         void take(CompactedSet.Member made) throws IOException;
     }
 
     /**
-     * Begins without a file.
+     * Creates a run without a file.
      *
-     * @param maxFileBytes at which the next file begins
-     * @param nowMs wall-clock time
+     * @param maxFileBytes the size at which a new file starts
+     * @param nowMs the wall-clock time
      */
     CompactedRun(
             LogFiles files,
@@ -117,7 +118,7 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
         taker.take(made);
     }
 
-    /** Bytes of the batches written so far. */
+    /** Returns the total size of the batches written so far. */
     long bytesWritten() {
         return bytes;
     }
@@ -129,7 +130,7 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
         }
     }
 
-    /** Removes the file that is not complete. */
+    /** Deletes the incomplete file, if any. */
     @Override
     public void close() throws IOException {
         if (writer != null) {

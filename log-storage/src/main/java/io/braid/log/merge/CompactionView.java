@@ -7,12 +7,12 @@ import io.braid.log.table.ProducerSnapshot;
 import io.braid.log.table.TransactionSnapshot;
 
 /**
- * A log as a scan for compaction sees it. Immutable.
+ * The view of a log that a compaction scan uses. Immutable.
  *
- * @param asOfLsn next LSN
- * @param endOrdinal of the first segment that may not be compacted: not sealed, or not committed as a whole
- * @param activeOrdinal of the segment that is written to, -1 when there is none
- * @param activeSinceMs wall-clock time of its first entry
+ * @param asOfLsn the log's next LSN
+ * @param endOrdinal the first segment that must not be compacted because it is not sealed or not fully committed
+ * @param activeOrdinal the ordinal of the active segment, or -1 if there is none
+ * @param activeSinceMs the wall-clock time of the active segment's first entry
  */
 public record CompactionView(
         SegmentList segments,

@@ -28,8 +28,8 @@ import org.agrona.collections.LongHashSet;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * The compaction of one log: scans one at a time on a background thread, which {@link #stop} waits for. The shard thread starts, stops, hands out views,
- * and takes the segments that a scan makes, one by one.
+ * Compacts one log. Scans run one at a time on a background thread, and {@link #stop} waits for them. The shard thread
+ * starts and stops the compactor, supplies the views, and installs each new segment.
  */
 public final class Compactor {
     private static final int SALT_BYTES = 16;
@@ -41,13 +41,13 @@ public final class Compactor {
     private final PartitionLook look = new PartitionLook();
     private final SecureRandom random = new SecureRandom();
     private final Object scanning = new Object();
-    /** Named by the manifest, and not yet taken by the shard thread. */
+    /** Segments that the manifest lists but the shard thread has not installed yet. */
     private final Queue<Made> made = new ConcurrentLinkedQueue<>();
 
     private volatile boolean stopped;
     private final AtomicInteger round = new AtomicInteger();
 
-    /** A segment that counts, and by how much partitions have shrunk with it. */
+    /** A completed segment and the resulting changes in partition sizes. */
     public record Made(CompactedSet.Member segment, List<CompactionResult.Change> changes) {}
 
     public Compactor(LogContext context, MergeBudget budget, LiveManifest manifest, GroupFlusher flusher) {
@@ -57,12 +57,12 @@ public final class Compactor {
         this.flusher = flusher;
     }
 
-    /** Begins after recovery, or again after {@link #stop}. */
+    /** Starts after recovery, or restarts after {@link #stop}. */
     public void start() {
         stopped = false;
     }
 
-    /** Ends the scan that is running, and waits for it. Those handed out before do nothing any more. */
+    /** Cancels the running scan and waits for it to end. Scans handed out earlier no longer run. */
     public void stop() {
         stopped = true;
         round.incrementAndGet();
@@ -71,7 +71,7 @@ public final class Compactor {
         }
     }
 
-    /** Segments that have been made since the last call. Shard thread. */
+    /** Returns the segments completed since the last call. Must be called on the shard thread. */
     public List<Made> takeMade() {
         List<Made> taken = new ArrayList<>();
         for (Made one = made.poll(); one != null; one = made.poll()) {
@@ -80,7 +80,7 @@ public final class Compactor {
         return taken;
     }
 
-    /** Whether a scan may begin now: nothing else merges segments of the log. */
+    /** Returns whether a scan may start, which requires that no other merge of this log is running. */
     public boolean isFree() {
         return !budget.isMerging(context.shard());
     }
@@ -142,7 +142,7 @@ public final class Compactor {
         OffsetMap map = new OffsetMap(limits.mapBytes(), limits.mapLoadFactor(), salt);
         try (Pass pass = new Pass(view, map, allowed, nowMs)) {
             if (!found.jobs().isEmpty()) {
-                flusher.flush(); // what ended data must survive before segments without it count
+                flusher.flush(); // the entries that made data dead must be durable before segments without that data take effect
             }
             for (PartitionJob job : found.jobs()) {
                 pass.compact(job, policy.removesAbortMarkers());
@@ -154,7 +154,7 @@ public final class Compactor {
     /** One pass over the partitions that are due. */
     private final class Pass implements AutoCloseable {
         private final CompactionView view;
-        /** As they were when the pass began, whatever it changes itself. */
+        /** The segments at the start of the pass, unaffected by its own output. */
         private final SegmentList segments;
 
         private final IndexSnapshot index;
@@ -163,16 +163,16 @@ public final class Compactor {
         private final long nowMs;
         private final CompactedRun run;
         private final BufferSupplier decompression = BufferSupplier.create();
-        /** Of partitions whose last batches are in no segment that counts yet. */
+        /** The changes of the partitions whose last batches are not in a completed segment yet. */
         private final List<CompactionResult.Change> changes = new ArrayList<>();
 
         private final List<String> skipped = new ArrayList<>();
 
         private PartitionJob job;
         private PartitionIndex batches;
-        /** Bytes of the run before the partition at hand. */
+        /** The size of the run before the current partition. */
         private long before;
-        /** By how much that has shrunk in segments that count. */
+        /** The current partition's size change that has already been recorded. */
         private long shrunk;
 
         private int partitions;
@@ -198,7 +198,7 @@ public final class Compactor {
                     this::onMade);
         }
 
-        /** A segment counts from now on; the partition at hand may go on in the next one. */
+        /** Called when a segment takes effect. The current partition may continue in the next segment. */
         private void onMade(CompactedSet.Member segment) throws IOException {
             Optional<DirectoryEntry> last = segment.segment()
                     .index()

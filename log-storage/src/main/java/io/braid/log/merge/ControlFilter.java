@@ -7,16 +7,18 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Decides which entries other than batches a merged segment keeps: those without which a replay from the segments
- * alone, after all checkpoints were lost, would bring back what was deleted, or epochs and offsets would be missing.
- * Owned by one thread.
+ * Selects the non-batch entries that a merged segment keeps. If all checkpoints are lost, a replay of the segments
+ * needs them to restore epochs and offsets and to avoid resurrecting deleted data. Owned by one thread.
  */
 final class ControlFilter {
     private final PartitionTableSnapshot partitions;
     private final boolean oldest;
     private final CRC32C crc = new CRC32C();
 
-    /** @param oldest the segment is the log's oldest: what its entries could end is gone */
+    /**
+     * @param oldest whether this is the log's oldest segment, so that no earlier data remains for its entries to
+     *     delete
+     */
     ControlFilter(PartitionTableSnapshot partitions, boolean oldest) {
         this.partitions = partitions;
         this.oldest = oldest;

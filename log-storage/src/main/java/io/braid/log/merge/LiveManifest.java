@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
-/** The manifest of an open log: whatever makes or removes sorted segments changes it here. Thread-safe; changes block. */
+/**
+ * The manifest of an open log. Every addition or removal of a sorted segment goes through this class. Thread-safe;
+ * changes block.
+ */
 public final class LiveManifest {
     private final LogFiles files;
     private final AtomicLong nextNumber = new AtomicLong(1);
@@ -20,13 +23,13 @@ public final class LiveManifest {
         this.files = files;
     }
 
-    /** Begins after recovery. */
+    /** Starts after recovery. */
     public void start(SegmentManifest recovered) {
         current = recovered;
         nextNumber.accumulateAndGet(recovered.next(), Math::max);
     }
 
-    /** For tests: what is told of each change of the file system that a merge makes. */
+    /** Sets a test hook that is called after each file system change of a merge. */
     public void fileStep(FileStep told) {
         step = told;
     }
@@ -39,7 +42,10 @@ public final class LiveManifest {
         return current;
     }
 
-    /** Number of the next sorted segment. Whoever asks is about to make it: from now on a manifest that is missing is damage. */
+    /**
+     * Allocates the number of the next sorted segment. Writes the manifest if it does not exist, so that from now on a
+     * missing manifest indicates corruption.
+     */
     synchronized int nextNumber() throws IOException {
         if (!Files.exists(files.manifest())) {
             ManifestFile.write(files, current, step);
@@ -47,7 +53,9 @@ public final class LiveManifest {
         return Math.toIntExact(nextNumber.getAndIncrement());
     }
 
-    /** Writes a changed manifest: it counts on return, or, where this throws, the old one may as well. */
+    /**
+     * Writes a changed manifest, which is in effect on return. If this method throws, either version may be in effect.
+     */
     public synchronized void change(UnaryOperator<SegmentManifest> change) throws IOException {
         SegmentManifest next = change.apply(current);
         if (!next.equals(current)) {

@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * How much of a directory's disk merging may take: so many bytes a second, and segments of so many logs at a time. In a log one merge runs at a time: a
- * pass of compaction, or one of neighbours. Thread-safe.
+ * Limits the disk load of merging in a log directory, in bytes per second and in concurrent logs. Each log runs one
+ * merge at a time: either a compaction pass or a merge of adjacent segments. Thread-safe.
  */
 public final class MergeBudget {
     private static final long BURST_MS = 1000;
@@ -16,7 +16,7 @@ public final class MergeBudget {
     private final Set<Integer> merging = new HashSet<>();
     private final Set<Integer> compacting = new HashSet<>();
     private double available;
-    /** What of it compaction may take. */
+    /** The part of the available bytes that compaction may use. */
     private double forCompaction;
 
     private long filledMs = Long.MIN_VALUE;
@@ -28,7 +28,7 @@ public final class MergeBudget {
         this.forCompaction = bytesPerSecond / 2.0;
     }
 
-    /** Sets other limits; what has begun carries on. */
+    /** Changes the limits. Running merges continue. */
     public synchronized void limit(int newLogsAtOnce, long newBytesPerSecond) {
         logsAtOnce = newLogsAtOnce;
         bytesPerSecond = newBytesPerSecond;
@@ -36,12 +36,15 @@ public final class MergeBudget {
         forCompaction = Math.min(forCompaction, newBytesPerSecond / 2.0);
     }
 
-    /** Whether no neighbours may be merged. */
+    /** Returns whether merging of adjacent segments is disabled. */
     synchronized boolean isClosed() {
         return logsAtOnce == 0;
     }
 
-    /** Lets neighbours in a shard's log be merged; false when the log is being compacted, or as many others as allowed are at it. */
+    /**
+     * Acquires the permit to merge adjacent segments of a shard. Returns false if the log is being compacted or the
+     * concurrency limit is reached.
+     */
     synchronized boolean enter(int shard) {
         return !compacting.contains(shard)
                 && (merging.contains(shard) || (merging.size() < logsAtOnce && merging.add(shard)));
@@ -51,12 +54,12 @@ public final class MergeBudget {
         merging.remove(shard);
     }
 
-    /** Whether neighbours in a shard's log are being merged. */
+    /** Returns whether adjacent segments of a shard are being merged. */
     public synchronized boolean isMerging(int shard) {
         return merging.contains(shard);
     }
 
-    /** Lets a shard's log be compacted; false when neighbours in it are being merged. */
+    /** Acquires the permit to compact a shard. Returns false if its adjacent segments are being merged. */
     synchronized boolean enterCompaction(int shard) {
         return !merging.contains(shard) && compacting.add(shard);
     }
@@ -65,7 +68,7 @@ public final class MergeBudget {
         compacting.remove(shard);
     }
 
-    /** Takes up to {@code wanted} bytes of what may be read by now; 0 when a useful piece has not come together yet. */
+    /** Acquires up to {@code wanted} bytes of read budget. Returns 0 until enough has accumulated for a useful step. */
     synchronized long take(long wanted, long nowMs) {
         fill(nowMs);
         long piece = Math.min(wanted, bytesPerSecond);
@@ -86,14 +89,14 @@ public final class MergeBudget {
         filledMs = nowMs;
     }
 
-    /** Gives back what was taken and not read, or takes what was read beyond it. */
+    /** Refunds the budget that was acquired but not used, or charges for reading more than was acquired. */
     synchronized void settle(long taken, long read) {
         available = Math.min((double) bytesPerSecond, available + taken - read);
     }
 
     /**
-     * Pays for what a pass of compaction has read. It has a limit of its own and does not wait here, but neighbours are merged the more slowly: up to half of
-     * all goes to compaction.
+     * Charges for the reads of a compaction pass. Compaction has a separate rate limit and does not wait here, but it
+     * uses up to half of this budget and so slows down other merges.
      */
     synchronized void spend(long read, long nowMs) {
         fill(nowMs);

@@ -4,21 +4,24 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.BatchSelector;
 import java.io.IOException;
 
-/** The batches that a merge looks at: partition by partition, by ascending keys, and by ascending offsets in each. Used by one thread at a time; blocks. */
+/**
+ * The input batches of a merge, by ascending partition key and then by ascending offset. Used by one thread at a time;
+ * blocks.
+ */
 interface MergeInput {
-    /** Goes to the next partition; false at the end. */
+    /** Advances to the next partition. Returns false at the end. */
     boolean nextPartition() throws IOException;
 
     PartitionKey key();
 
-    /** Ordinal of the segment that holds the partition before these batches, -1 none. */
+    /** Returns the ordinal of the partition's segment before these batches, or -1. */
     int previousSegment();
 
-    /** Goes to the current partition's next batch; false at its end. */
+    /** Advances to the current partition's next batch. Returns false at the end of the partition. */
     boolean nextBatch() throws IOException;
 
     BatchSelector.Candidate batch();
 
-    /** Bytes of all batches that were read. */
+    /** Returns the total size of the batches read. */
     long bytesRead();
 }

@@ -7,26 +7,27 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * Decides what is merged. Of neighbouring segments, by {@link #plan}: first what frees most for what it costs, then what has been dead for long, then
- * many small ones that fit into one, then old ones whose partitions lie scattered. Of compacted topics, the partitions that are due ({@link #isDue}),
- * and with them runs of compacted segments ({@link #takesIn}). Pure: knows no files, no clock.
+ * Decides what to merge. {@link #plan} selects adjacent segments in this order of priority: the most space freed per
+ * byte copied, data that has been dead for a long time, many small segments that fit into one, and old segments with
+ * interleaved partitions. For compacted topics, {@link #isDue} selects the partitions and {@link #takesIn} the runs of
+ * compacted segments to copy with them. Pure: uses no files and no clock.
  */
 final class MergePlanner {
-    /** A small segment for merging takes at most this share of the largest. */
+    /** A segment is small if it is at most the maximum size divided by this value. */
     private static final int SMALL_SHARE = 4;
 
     private final Limits limits;
 
     /**
-     * When a merge is worth it, and how large it may get.
+     * The thresholds for starting a merge and the limits on its size.
      *
-     * @param minDeadRatio share of a file that must be gone after its merge
-     * @param minReclaimBytes and so many bytes
-     * @param maxDeadAgeMs age of dead bytes at which that does not matter
-     * @param sortAfterMs age at which a scattered segment is sorted
-     * @param mergeSegments small neighbours that are merged
-     * @param maxBytes of a merged segment that is made of several
-     * @param maxBatches as many
+     * @param minDeadRatio the minimum fraction of a file that a merge must free
+     * @param minReclaimBytes the minimum number of bytes that a merge must free
+     * @param maxDeadAgeMs the age of dead bytes at which both minimums are ignored
+     * @param sortAfterMs the age at which a scattered segment is sorted
+     * @param mergeSegments the minimum number of small adjacent segments to merge
+     * @param maxBytes the maximum size of a segment merged from several
+     * @param maxBatches the maximum number of batches in such a segment
      */
     public record Limits(
             double minDeadRatio,
@@ -40,13 +41,13 @@ final class MergePlanner {
     /**
      * A sealed segment.
      *
-     * @param eligible may be merged at all
-     * @param fileBytes as it is
-     * @param keptBytes of its file after a merge
-     * @param keptBatches after a merge
-     * @param deadSinceMs wall-clock time since when it has dead bytes; -1 when it has none
-     * @param sealedMs wall-clock time of sealing
-     * @param scattered it is not sorted, and would be read in longer runs if it were
+     * @param eligible whether it may be merged
+     * @param fileBytes its current size
+     * @param keptBytes its size after a merge
+     * @param keptBatches its number of batches after a merge
+     * @param deadSinceMs the wall-clock time since which it has had dead bytes, or -1 if it has none
+     * @param sealedMs the wall-clock time of sealing
+     * @param scattered whether it is unsorted and sorting would allow longer sequential reads
      */
     public record Candidate(
             boolean eligible,
@@ -65,19 +66,19 @@ final class MergePlanner {
         }
     }
 
-    /** Why segments are merged. */
+    /** The reason for a merge. */
     public enum Reason {
-        /** Much of them is dead. */
+        /** Much of the data is dead. */
         RECLAIM,
-        /** Something in them has been dead for long. */
+        /** Some data has been dead for a long time. */
         AGE,
-        /** They are small. */
+        /** The segments are small. */
         MERGE,
-        /** Their partitions are scattered. */
+        /** The partitions are interleaved. */
         SORT
     }
 
-    /** The candidates {@code from ... to}, {@code to} inclusive, become one segment. */
+    /** A plan to merge the candidates {@code from} through {@code to}, inclusive, into one segment. */
     public record Plan(int from, int to, Reason reason) {}
 
     public MergePlanner(Limits limits) {
@@ -85,11 +86,12 @@ final class MergePlanner {
     }
 
     /**
-     * The next merge of neighbours.
+     * Returns the next merge of adjacent segments.
      *
-     * @param candidates all sealed segments in log order; what lay between two that follow each other is gone
-     * @param nowMs wall-clock time
-     * @param spaceBytes that the new segment may take on disk
+     * @param candidates all sealed segments in log order; any segments between two consecutive candidates have been
+     *     deleted
+     * @param nowMs the wall-clock time
+     * @param spaceBytes the disk space available for the new segment
      */
     public Optional<Plan> plan(List<Candidate> candidates, long nowMs, long spaceBytes) {
         Optional<Plan> plan = reclaim(candidates, spaceBytes);
@@ -141,7 +143,7 @@ final class MergePlanner {
         return Optional.empty();
     }
 
-    /** Takes in neighbours that are wanted for the same reason, as long as all fit into one segment. */
+    /** Adds adjacent segments that qualify for the same reason, as long as the result fits into one segment. */
     private Plan grow(List<Candidate> candidates, int seed, long spaceBytes, Reason reason, IntPredicate wanted) {
         int from = seed;
         int to = seed;
@@ -172,7 +174,7 @@ final class MergePlanner {
                 && batches + one.keptBatches() <= limits.maxBatches();
     }
 
-    /** Whether both are there and may be merged. */
+    /** Returns whether both candidates exist and are eligible. */
     private static boolean joins(List<Candidate> candidates, int older, int newer) {
         return older >= 0
                 && newer < candidates.size()
@@ -180,7 +182,10 @@ final class MergePlanner {
                 && candidates.get(newer).eligible();
     }
 
-    /** The longest run of small ones from the oldest place on where there is one, none of which makes up more than half of it. */
+    /**
+     * Finds the oldest run of small segments in which none makes up more than half of the total, and makes it as long
+     * as possible.
+     */
     private Optional<Plan> merge(List<Candidate> candidates, long spaceBytes) {
         for (int from = 0; from < candidates.size(); from++) {
             int to = from - 1;
@@ -207,17 +212,18 @@ final class MergePlanner {
         return one.eligible() && one.keptBytes() <= limits.maxBytes() / SMALL_SHARE;
     }
 
-    /** Whether a partition is compacted now: for its share of uncompacted bytes, or for their age. */
+    /** Returns whether a partition is due for compaction because of its dirty ratio or the age of its dirty data. */
     static boolean isDue(DirtyPart part, TopicCompaction topic, long nowMs) {
         return part.dirtyBytes() > 0 && (part.dirtyRatio() > topic.minDirtyRatio() || nowMs >= part.dueMs(topic));
     }
 
     /**
-     * Whether a pass of compaction copies what lives in an older run of compacted segments, which then goes: so that runs stay few, and mostly alive.
+     * Returns whether a compaction pass should copy the live data of an older run of compacted segments, so that the
+     * run can be deleted. This keeps the runs few and mostly live.
      *
-     * @param bytes of the run
-     * @param liveBytes of it
-     * @param smallest it and all newer ones are no larger than what the pass writes without them
+     * @param bytes the size of the run
+     * @param liveBytes the live bytes in the run
+     * @param smallest whether this run and all newer runs are no larger than the pass's output without them
      */
     static boolean takesIn(long bytes, long liveBytes, boolean smallest) {
         return smallest || (liveBytes > 0 && liveBytes < bytes / 2);

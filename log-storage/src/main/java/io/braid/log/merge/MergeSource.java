@@ -7,29 +7,32 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A sealed segment that is merged. Used by one thread at a time; blocks. */
+/** A sealed segment that is an input of a merge. Used by one thread at a time; blocks. */
 interface MergeSource {
     SegmentInfo info();
 
     SegmentIndex index() throws IOException;
 
     /**
-     * Goes on with what has to be read before the first batch is copied.
+     * Continues the reads that are needed before the first batch can be copied.
      *
-     * @param maxBytes read at most, but for one entry
-     * @return bytes read; 0 when it is done
-     * @throws DamagedSegmentException an entry is damaged
+     * @param maxBytes the read limit, which may be exceeded by one entry
+     * @return the number of bytes read, or 0 when preparation is complete
+     * @throws DamagedSegmentException if an entry is corrupt
      */
     long prepare(long maxBytes) throws IOException;
 
-    /** Entries that are no batches and still matter: their headers of 64 bytes in LSN order. Once it is prepared. */
+    /**
+     * Returns the 64-byte headers of the non-batch entries to keep, in LSN order. Valid after {@link #prepare} has
+     * completed.
+     */
     List<ByteBuffer> controls() throws IOException;
 
     /**
-     * LSN of the entry of a batch. Once it is prepared.
+     * Returns the LSN of a batch's entry. Valid after {@link #prepare} has completed.
      *
-     * @param row of the batch in the index
-     * @param position of its first byte
+     * @param row the batch's row in the index
+     * @param position the batch's position in the file
      */
     long lsn(int row, long position) throws IOException;
 

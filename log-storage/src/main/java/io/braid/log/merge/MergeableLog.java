@@ -6,29 +6,28 @@ import io.braid.log.table.PartitionTableSnapshot;
 import java.util.List;
 import java.util.Optional;
 
-/** What merging needs of a log. For the shard thread, but for {@link #committedLsn}. */
+/** The operations that merging needs from a log. Called on the shard thread, except for {@link #committedLsn}. */
 public interface MergeableLog {
     SegmentSet segments();
 
-    /** The segment that is written to. */
+    /** Returns the active segment, if any. */
     Optional<Segment> active();
 
     PartitionTableSnapshot partitions();
 
-    /** LSN of the next entry. */
     long nextLsn();
 
-    /** Entries below are never taken back. Any thread. */
+    /** Returns the LSN below which entries are never truncated. Any thread. */
     long committedLsn();
 
     int logTag();
 
-    /** Rolls the active segment; the next append begins a new one. */
+    /** Rolls the active segment. The next append starts a new one. */
     void rollActive();
 
     /**
-     * Puts a merged segment in the place of others. Older views keep using those until their files are removed, and
-     * then look again.
+     * Replaces segments with a merged segment. Older views use the old segments until their files are deleted, and then
+     * repeat their lookups.
      */
     void replace(List<Segment> old, Segment made);
 }

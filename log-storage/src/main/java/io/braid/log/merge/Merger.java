@@ -26,29 +26,29 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Merges a log's sealed segments with their neighbours, one merge at a time: a look for what is worth it, copying in pieces that keep to the directory's
- * budget, the manifest, the change to the new segment, and the removal of the old files. Looking and copying are a lane of their own, beside
- * the other maintenance; the manifest and the removal are its housekeeping, so that nothing is sealed or deleted meanwhile. {@link Compactor} merges
- * partitions of compacted topics.
+ * Merges adjacent sealed segments of a log, one merge at a time: scans for candidates, copies them in steps within the
+ * directory's budget, updates the manifest, switches to the new segment and deletes the old files. Scanning and copying
+ * run in a dedicated maintenance lane. The manifest update and the deletion run as housekeeping, so that no segment is
+ * sealed or deleted concurrently. {@link Compactor} merges the partitions of compacted topics.
  *
- * <p>Owned by the shard thread; pieces run on background threads and hand back what the shard thread then does.
+ * <p>Owned by the shard thread. Tasks run on background threads and queue their results for the shard thread.
  */
 public final class Merger {
     private static final long PIECE_BYTES = 4 << 20;
 
-    /** Less is not worth a file. */
+    /** Freeing less than this does not justify writing a file. */
     private static final long MIN_RECLAIM_BYTES = 16 << 10;
 
     private static final long IDLE_INTERVAL_MS = 3600_000;
     private static final long FAILED_INTERVAL_MS = 60_000;
 
-    /** A look is followed by a pause of so many times what it took. */
+    /** The pause after a scan, as a multiple of the scan's duration. */
     private static final int PAUSE_RATIO = 20;
 
-    /** Free space that a merge leaves for checkpoints and entries. */
+    /** The free space that a merge leaves for checkpoints and appends. */
     private static final long SPACE_LEFT_BYTES = 2 << 20;
 
-    /** With the disk full, whatever frees something is worth it. */
+    /** When the disk is full, even a small gain justifies a merge. */
     private static final double FULL_DISK_DEAD_RATIO = 0.05;
 
     private final LogContext context;
@@ -58,7 +58,7 @@ public final class Merger {
     private final ReclaimSignal reclaim;
     private final LiveManifest manifest;
     private final MergeableLog log;
-    /** What the last look knew of each segment. Used in the lane. */
+    /** The usage of each segment at the last scan. Accessed only in the lane. */
     private final Map<Segment, SegmentUsage> usage = new HashMap<>();
 
     private final Object lane = new Object();
@@ -68,9 +68,9 @@ public final class Merger {
 
     // Shard thread only.
     private long horizonLsn;
-    /** Once the horizon is here, there is more to find than at the last look. */
+    /** When the horizon reaches this LSN, a scan may find more than the last one did. */
     private long waitsForLsn = Long.MAX_VALUE;
-    /** There may be more to find than at the last look, whatever {@link #reclaim} says. */
+    /** Whether a scan may find more than the last one did, regardless of {@link #reclaim}. */
     private boolean changed;
 
     private long reclaimSeen;
@@ -100,7 +100,7 @@ public final class Merger {
         this.log = log;
     }
 
-    /** Begins after recovery, or goes on after a truncation. */
+    /** Starts after recovery, or resumes after a truncation. */
     public void start() throws IOException {
         if (job != null) {
             drop(job);
@@ -113,7 +113,10 @@ public final class Merger {
         stopped = false;
     }
 
-    /** Ends what is under way, and waits for it; removes what was not finished. What has been put into the manifest stays to be taken up. */
+    /**
+     * Cancels the running task, waits for it, and deletes unfinished output. A merge that is already in the manifest is
+     * kept for installation.
+     */
     public void stop() throws IOException {
         stopped = true;
         synchronized (lane) {
@@ -133,34 +136,37 @@ public final class Merger {
         left.discard();
     }
 
-    /** Entries below are with every in-sync replica: none will ask for them one by one. */
+    /** Sets the LSN below which every in-sync replica has all entries, so that no follower fetches them. */
     public void below(long lsn) {
         horizonLsn = Math.max(horizonLsn, lsn);
     }
 
-    /** Whether results wait that change which segments there are: no housekeeping may begin before. */
+    /**
+     * Returns whether results that change the set of segments are pending. Housekeeping must not start until they are
+     * applied.
+     */
     public boolean hasResults() {
         return !results.isEmpty();
     }
 
-    /** Does what finished pieces have left for the shard thread. */
+    /** Applies the results of finished tasks on the shard thread. */
     public void takeResults() {
         for (Runnable result = results.poll(); result != null; result = results.poll()) {
             result.run();
         }
     }
 
-    /** Bytes that could be freed if a checkpoint were written now, as of the last look. */
+    /** Returns the bytes that a new checkpoint would allow to be freed, as of the last scan. */
     public long waitsForCheckpoint() {
         return waitsForCheckpoint;
     }
 
-    /** A checkpoint is on its way. */
+    /** Called when a checkpoint has been scheduled. */
     public void onCheckpoint() {
         waitsForCheckpoint = 0;
     }
 
-    /** The next piece of looking or copying, if it is due. */
+    /** Returns the next scan or copy task, if one is due. */
     public Optional<Runnable> next(long nowMs, long checkpointLsn) {
         polledMs = nowMs;
         if (working || stopped) {
@@ -205,7 +211,7 @@ public final class Merger {
                 log.active().map(segment -> segment.rows().view()));
     }
 
-    /** Background work on a log's files. */
+    /** A background task on a log's files. */
     public interface Piece {
         void run() throws IOException;
     }
@@ -243,7 +249,7 @@ public final class Merger {
         onFound(look, found, nowMs, started);
     }
 
-    /** The reserved space is for what frees more of it. */
+    /** Scans again with the reserved space, which may be used by a merge that frees more space. */
     private Optional<SegmentLook.Found> lookWithReserve(SegmentLook look, MergePlanner planner, long nowMs, long space)
             throws IOException {
         SegmentLook.Found found =
@@ -313,7 +319,7 @@ public final class Merger {
         }
     }
 
-    /** What is to be done while nothing else changes the segments. */
+    /** Returns the next task that must run while nothing else changes the segments. */
     public Optional<Piece> housekeepingDue(boolean unpinned) {
         if (stopped) {
             return Optional.empty();
@@ -341,7 +347,7 @@ public final class Merger {
                 results.add(() -> abandon(done));
                 return;
             }
-            // What killed the batches that were dropped must survive before they go.
+            // The entries that made the dropped batches dead must be durable before the batches are removed.
             flusher.flush();
             try {
                 manifest.change(now -> now.with(List.of(entry.get())));
@@ -383,7 +389,7 @@ public final class Merger {
         context.events().onRewritten(context.shard(), done.inputs().size(), before, made.endPosition());
     }
 
-    /** Lets go of the segments that others have taken the place of, at a clean stop; removes their files unless a copy is under way. */
+    /** Closes the replaced segments at a clean shutdown, and deletes their files unless a snapshot has pinned them. */
     public void finish(boolean unpinned) throws IOException {
         if (unpinned && !replaced.isEmpty()) {
             remove(replaced);
@@ -406,9 +412,9 @@ public final class Merger {
     }
 
     /**
-     * Takes dead segments that are about to be deleted out of the manifest. Housekeeping.
+     * Removes dead segments from the manifest before they are deleted. Runs as housekeeping.
      *
-     * @param newest whether the newest segment is among them, so that the log seems to end too early
+     * @param newest whether they include the newest segment, without which the log would appear to end too early
      */
     public void forget(List<Segment> dead, boolean newest) throws IOException {
         List<Integer> gone = dead.stream().map(Segment::ordinal).toList();
@@ -416,7 +422,7 @@ public final class Merger {
         manifest.change(now -> now.without(gone).gone(endLsn));
     }
 
-    /** A merge that fails leaves everything as it was. */
+    /** Handles a failed merge, which leaves the log unchanged. */
     private void onFailed(Exception cause) {
         if (cause instanceof DamagedSegmentException damage) {
             results.add(() -> onDamaged(damage));
@@ -441,7 +447,7 @@ public final class Merger {
         }
     }
 
-    /** It is not known which of the sources it was; all stay as they are. */
+    /** Excludes all inputs from merging, because it is unknown which one caused the failure. */
     private void onUnusable(Exception cause) {
         if (job != null) {
             job.inputs().forEach(segment -> leave(segment, 0, cause));

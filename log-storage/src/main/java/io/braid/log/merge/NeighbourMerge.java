@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes one sorted segment of neighbours in the log, from the choice of these to the file that may take their place. Used by one thread at a time;
- * blocks.
+ * Merges adjacent segments into one sorted segment file that can replace them. Used by one thread at a time; blocks.
  */
 final class NeighbourMerge implements MergeOutput {
     private final List<Segment> inputs;
@@ -45,11 +44,11 @@ final class NeighbourMerge implements MergeOutput {
     private Optional<SegmentInfo> made = Optional.empty();
 
     /**
-     * What is to be merged.
+     * Creates a merge.
      *
-     * @param inputs neighbours in the log, in order
-     * @param rule what becomes of each batch
-     * @param log all segments
+     * @param inputs adjacent segments in log order
+     * @param rule selects the batches to keep
+     * @param log all segments of the log
      */
     NeighbourMerge(
             LogFiles files,
@@ -69,8 +68,7 @@ final class NeighbourMerge implements MergeOutput {
         for (int i = 1; i < inputs.size(); i++) {
             if (inputs.get(i - 1).endLsn() > inputs.get(i).firstLsn()
                     || inputs.get(i - 1).lastOrdinal() >= inputs.get(i).ordinal()) {
-                throw new IllegalArgumentException(inputs.get(i - 1).info() + " is not the neighbour of "
-                        + inputs.get(i).info());
+                throw new IllegalArgumentException(inputs.get(i - 1).info() + " does not precede " + inputs.get(i).info());
             }
         }
     }
@@ -80,9 +78,9 @@ final class NeighbourMerge implements MergeOutput {
     }
 
     /**
-     * Goes on; true when all is merged and forced.
+     * Continues the merge. Returns true once the output is complete and fsynced.
      *
-     * @param maxBytes read at most, but for one batch
+     * @param maxBytes the read limit, which may be exceeded by one batch
      */
     boolean advance(long maxBytes) throws IOException {
         if (sources.isEmpty()) {
@@ -140,7 +138,7 @@ final class NeighbourMerge implements MergeOutput {
         previousSegment = previous;
     }
 
-    /** The file is made for the first batch that survives: there may be none. */
+    /** Adds a batch. The file is created lazily, because no batch may survive. */
     @Override
     public void add(long lsn, ByteBuffer batch) throws IOException {
         if (writer == null) {
@@ -163,23 +161,23 @@ final class NeighbourMerge implements MergeOutput {
         return preparedBytes + (batches == null ? 0 : batches.bytesRead());
     }
 
-    /** Whether an input was deleted meanwhile, as all of it had died. */
+    /** Returns whether an input has been deleted during the merge because all of its data became dead. */
     boolean isOutdated() {
         return inputs.stream().anyMatch(Segment::isDropped);
     }
 
-    /** What was made, to be put into the manifest; empty when nothing was kept. */
+    /** Returns the manifest entry for the output, or empty if no batch survived. */
     Optional<SegmentManifest.Sorted> entry() {
         return made.map(
                 info -> SegmentManifest.Sorted.of(info, 0, file.getFileName().toString()));
     }
 
-    /** The segment that was made. */
+    /** Returns the output segment. */
     Segment segment() {
         return Segment.sealed(made.orElseThrow(), SegmentFile.sealed(file));
     }
 
-    /** Lets go of the inputs. */
+    /** Releases the inputs. */
     void release() throws IOException {
         for (Segment segment : retained) {
             segment.file().release();
@@ -190,12 +188,12 @@ final class NeighbourMerge implements MergeOutput {
         }
     }
 
-    /** The manifest may name what was made: its file stays, for recovery to decide. */
+    /** Keeps the output file because the manifest may list it. Recovery decides whether it is valid. */
     void keepFile() {
         made = Optional.empty();
     }
 
-    /** Removes what was made. */
+    /** Deletes the output. */
     void discard() throws IOException {
         release();
         if (made.isPresent()) {

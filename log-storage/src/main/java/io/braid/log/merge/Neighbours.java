@@ -8,12 +8,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All batches of segments that lie side by side in the log, with no other between them; what lay there was deleted. Owned by one thread; blocks. */
+/**
+ * Iterates over all batches of adjacent segments. Any segments that were between them have been deleted. Owned by one
+ * thread; blocks.
+ */
 final class Neighbours implements MergeInput {
     private final List<MergeSource> sources;
     private final SourceBatch current = new SourceBatch();
     private final List<SegmentWalk> walks = new ArrayList<>();
-    /** Where each walk is; null at its end. */
+    /** The current entry of each walk, or null at its end. */
     private final List<DirectoryEntry> heads = new ArrayList<>();
     /** The sources that hold the current partition. */
     private final List<Integer> holders = new ArrayList<>();
@@ -23,7 +26,7 @@ final class Neighbours implements MergeInput {
     private int holder;
     private int batch = -1;
 
-    /** @param sources in log order, prepared */
+    /** @param sources prepared sources in log order */
     Neighbours(List<MergeSource> sources) throws IOException {
         this.sources = List.copyOf(sources);
         for (MergeSource source : sources) {
@@ -62,8 +65,8 @@ final class Neighbours implements MergeInput {
     }
 
     /**
-     * {@inheritDoc} A link to a segment between the sources, or to a source that does not hold the partition any more, leads nowhere: all of it from there
-     * on is gone.
+     * {@inheritDoc} A link to a segment between the sources, or to a source that no longer holds the partition, becomes
+     * -1, because all earlier batches have been deleted.
      */
     @Override
     public int previousSegment() {

@@ -3,14 +3,15 @@ package io.braid.log.merge;
 import io.braid.log.index.PartitionKey;
 
 /**
- * A partition that a pass writes.
+ * A partition to be written by a compaction pass.
  *
- * @param row in the snapshot of partitions
- * @param fromOffset log start
- * @param dirtyOffset where its compacted batches end
- * @param limitOffset where the dirty part ends at the latest; {@code dirtyOffset} when it is only copied out of a run that goes
- * @param bytes of its batches up to {@code limitOffset}
- * @param deleteRetentionMs of its topic; of no meaning for a copy
+ * @param row the row in the partition table snapshot
+ * @param fromOffset the log start offset
+ * @param dirtyOffset the end offset of the compacted batches
+ * @param limitOffset the upper bound of the dirty section; equals {@code dirtyOffset} if the partition is only
+ *     copied out of an obsolete run
+ * @param bytes the size of the batches up to {@code limitOffset}
+ * @param deleteRetentionMs the topic's setting; unused for a copy
  */
 record PartitionJob(
         int row,

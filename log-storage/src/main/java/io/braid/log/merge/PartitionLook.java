@@ -20,26 +20,29 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Looks over a log for partitions that are due to be compacted, as {@link MergePlanner} says, and for what lives in runs of compacted segments that are to
- * go with them. Used by one thread at a time; blocks.
+ * Scans a log for partitions that {@link MergePlanner} considers due for compaction, and for the live data in runs of
+ * compacted segments that the same pass should replace. Used by one thread at a time; blocks.
  */
 final class PartitionLook {
-    /** Looks at every partition this often, whatever has changed. */
+    /** The number of scans between two full scans of all partitions. */
     private static final int FULL_EVERY = 40;
 
-    // What the last looks have shown.
+    // State carried over from earlier scans.
     private int examinedBelow;
     private long policyVersion;
-    /** Whether any partition is to be compacted. While none is, only new ones and other settings are worth a look: very many take long. */
+    /**
+     * Whether any partition is compacted. If none is, only new partitions or changed settings trigger a scan, because
+     * scanning very many partitions is slow.
+     */
     private boolean compacts;
 
     private long partitionsAdded;
     private long nextDueMs;
     private int scans;
-    /** Ordinal of the segment that is to be sealed before the next look, -1 for none. */
+    /** The ordinal of the segment that should be sealed before the next scan, or -1. */
     private int awaited = -1;
 
-    // Of one look.
+    // State of the current scan.
     private CompactionView view;
     private CompactionPolicy policy;
     private long nowMs;
@@ -52,15 +55,15 @@ final class PartitionLook {
     private Optional<TopicCompaction> settings = Optional.empty();
 
     /**
-     * What was found.
+     * The result of a scan.
      *
-     * @param jobs by ascending keys
+     * @param jobs the partitions to write, in key order
      * @param seal whether the active segment is old enough to be sealed
-     * @param again whether there will be more to do once that, or an earlier one, is sealed
+     * @param again whether more work will be due once the active or an earlier segment is sealed
      */
     record Found(List<PartitionJob> jobs, double maxDirtyRatio, boolean seal, boolean again) {}
 
-    /** Makes the next look a thorough one. */
+    /** Makes the next scan a full scan. */
     void forget() {
         examinedBelow = 0;
         scans = 0;
@@ -165,7 +168,10 @@ final class PartitionLook {
         return new PartitionKey(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
     }
 
-    /** Where what may be compacted now ends: sealed, committed, of no open transaction, and old enough. */
+    /**
+     * Returns the end offset of the data that may be compacted: sealed, committed, before any open transaction, and
+     * older than the minimum lag.
+     */
     private long limit(PartitionIndex index, int row, long dirtyOffset, TopicCompaction topic) throws IOException {
         long limit = Math.min(
                 index.firstOffsetFromSegment(view.endOrdinal()),
@@ -212,7 +218,7 @@ final class PartitionLook {
         }
     }
 
-    /** What counts in a run and is not taken yet. */
+    /** The live partitions of a run that have no job yet. */
     private static final class RunContents {
         private final List<PartitionJob> live = new ArrayList<>();
         private long liveBytes;

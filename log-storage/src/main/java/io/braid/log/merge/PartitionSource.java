@@ -17,14 +17,16 @@ import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads a partition's batches out of the segments that hold them, neighbours by one read. Used by one thread; blocks. */
+/**
+ * Reads a partition's batches from its segments, combining nearby batches into one read. Used by one thread; blocks.
+ */
 final class PartitionSource implements BatchSource, AutoCloseable {
     private static final int WINDOW_BYTES = 256 << 10;
 
     /** Larger batches are not copied. */
     private static final int LARGE_BYTES = 4 << 20;
 
-    /** Batches so close to each other are read together. */
+    /** Batches at most this far apart are read together. */
     private static final int GAP_BYTES = 4 << 10;
 
     private final SegmentList segments;
@@ -38,7 +40,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long lastEnd;
     private long bytesRead;
-    /** Holds a large batch that is looked at where it is. */
+    /** The segment that is retained while a large batch is read in place. */
     private Segment retained;
 
     PartitionSource(SegmentList segments, PartitionIndex index, PartitionKey key, int logTag, CompactionBudget budget) {
@@ -53,16 +55,18 @@ final class PartitionSource implements BatchSource, AutoCloseable {
     public void forEach(long fromOffset, long endOffset, Visitor visitor) throws IOException {
         BatchCursor batch = index.from(fromOffset);
         while (batch.next() && batch.baseOffset() < endOffset && visitor.visit(bytes(batch))) {
-            // On to the next one.
+            // The loop condition visits the batch.
         }
     }
 
-    /** The batches that end at or after {@code fromOffset} and begin before {@code endOffset}, for a merge. */
+    /**
+     * Returns a merge input of the batches that end at or after {@code fromOffset} and start before {@code endOffset}.
+     */
     MergeInput batches(long fromOffset, long endOffset) throws IOException {
         return new Batches(index.from(fromOffset), endOffset);
     }
 
-    /** The partition and its batches; one time through. */
+    /** A single-use merge input for one partition. */
     private final class Batches implements MergeInput, BatchSelector.Candidate {
         private final BatchCursor cursor;
         private final long endOffset;
@@ -173,8 +177,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
                 && BatchHeader.sizeInBytes(window, at) == size
                 && BatchHeader.verifyCrc(window, at, size);
         if (!good) {
-            throw new CorruptBatchException("segment " + batch.segment() + " has no good batch with base offset "
-                    + batch.baseOffset() + " at " + position);
+            throw new CorruptBatchException("segment " + batch.segment() + " has no valid batch with base offset " + batch.baseOffset() + " at " + position);
         }
         return window.duplicate().limit(at + size).position(at);
     }
@@ -185,7 +188,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
                 && position + size <= windowStart + window.limit();
     }
 
-    /** Reads a batch, what follows it, and the header of its entry, which may lie before it. */
+    /** Reads a batch, the bytes after it, and the entry header that may precede it. */
     private void fill(BatchCursor batch, int wanted) throws IOException {
         Segment segment = retained(batch);
         try {
@@ -206,7 +209,10 @@ final class PartitionSource implements BatchSource, AutoCloseable {
         }
     }
 
-    /** From the header before a batch that lies where it was appended; -1 where there is none, as in what release 83ae5b0 has compacted or rewritten. */
+    /**
+     * Returns the LSN from the entry header of a batch in an unsorted segment. Returns -1 if there is no header, as in
+     * segments that release 83ae5b0 compacted or rewrote.
+     */
     private long lsnOfEntry(BatchCursor batch) throws IOException {
         long position = batch.position() - EntryHeader.SIZE;
         Segment segment = segments.get(batch.segment());
@@ -224,7 +230,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
         return whole ? EntryHeader.lsn(window, at) : -1;
     }
 
-    /** Lets go of the batch that was given last. */
+    /** Releases the batch returned last. */
     @Override
     public void close() {
         if (retained != null) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Looks over a log for segments that are worth merging. Used once, on a background thread; blocks. */
+/** Scans a log for segments that are worth merging. Used once, on a background thread; blocks. */
 final class SegmentLook {
     private final SegmentList segments;
     private final PartitionTableSnapshot partitions;
@@ -22,15 +22,16 @@ final class SegmentLook {
     private final Optional<ActiveIndexView> active;
 
     /**
-     * What was found.
+     * The result of a scan.
      *
-     * @param inputs segments to be merged, neighbours in the log; empty when none is worth it
-     * @param reason why
-     * @param activeIsDead more than half of what is in the segment that is written to is dead
-     * @param waitsForCheckpoint bytes that could be had once a checkpoint lies above them
-     * @param waitsForLsn that followers must have before more segments may be merged; {@link Long#MAX_VALUE} when none wait for them
-     * @param fileBytes of the sealed segments
-     * @param deadBytes of the batches in them
+     * @param inputs the adjacent segments to merge; empty if no merge is worthwhile
+     * @param reason the reason for the merge
+     * @param activeIsDead whether more than half of the active segment is dead
+     * @param waitsForCheckpoint the bytes that can be freed after the next checkpoint
+     * @param waitsForLsn the LSN that followers must reach before more segments may be merged, or
+     *     {@link Long#MAX_VALUE} if no segment waits for followers
+     * @param fileBytes the total size of the sealed segments
+     * @param deadBytes the size of their dead batches
      */
     record Found(
             List<Segment> inputs,
@@ -42,12 +43,12 @@ final class SegmentLook {
             long deadBytes) {}
 
     /**
-     * Shard thread.
+     * Must be called on the shard thread.
      *
-     * @param lsn what the partitions are as of
-     * @param committedBelow no follower needs entries below it one by one
-     * @param checkpointLsn partitions' offsets are known from there on without the segments before
-     * @param active rows of the segment that is written to
+     * @param lsn the LSN of the partition table snapshot
+     * @param committedBelow no follower needs to fetch entries below this LSN
+     * @param checkpointLsn the LSN at which partition offsets can be recovered without earlier segments
+     * @param active the active segment's index
      */
     SegmentLook(
             SegmentList segments,
@@ -77,10 +78,10 @@ final class SegmentLook {
     }
 
     /**
-     * Looks at all segments.
+     * Scans all segments.
      *
-     * @param usage what earlier looks knew of them; brought up to date
-     * @param spaceBytes that a new segment may take
+     * @param usage the usage found by earlier scans; updated by this one
+     * @param spaceBytes the disk space available for a new segment
      */
     Found run(
             Map<Segment, SegmentUsage> usage,
@@ -134,7 +135,7 @@ final class SegmentLook {
                 deadBytes);
     }
 
-    /** Null when the segment is gone, or its index cannot be used. */
+    /** Returns the segment's usage, or null if the segment was deleted or its index is corrupt. */
     private SegmentUsage look(Segment segment, Map<Segment, SegmentUsage> usage, long nowMs) throws IOException {
         try {
             SegmentUsage used = usage.getOrDefault(segment, new SegmentUsage());

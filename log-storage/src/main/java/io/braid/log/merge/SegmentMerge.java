@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Merges: asks the rule about every batch of the input, and writes what survives. All sorted segments are made here, whether segments side by side
- * become one or partitions are compacted. In pieces: each {@link #advance} reads about so many bytes, so that whoever calls can keep to a rate. Owned by
- * one thread at a time; blocks.
+ * Applies a selector to every input batch and writes the survivors. This class produces all sorted segments, both for
+ * merges of adjacent segments and for compaction. Each {@link #advance} reads a bounded number of bytes, so that the
+ * caller can throttle the merge. Owned by one thread at a time; blocks.
  */
 final class SegmentMerge {
     private final MergeInput input;
@@ -24,10 +24,10 @@ final class SegmentMerge {
     }
 
     /**
-     * Goes on.
+     * Continues the merge.
      *
-     * @param maxBytes read at most, but for one batch
-     * @return whether all is merged
+     * @param maxBytes the read limit, which may be exceeded by one batch
+     * @return whether the merge is complete
      */
     boolean advance(long maxBytes) throws IOException {
         long limit = input.bytesRead() + maxBytes;
@@ -38,7 +38,7 @@ final class SegmentMerge {
         return !more;
     }
 
-    /** Takes a batch or goes to the next partition; false when there is nothing left. */
+    /** Processes one batch or advances to the next partition. Returns false at the end. */
     private boolean step() throws IOException {
         if (!inPartition) {
             inPartition = input.nextPartition();
@@ -65,7 +65,7 @@ final class SegmentMerge {
         if (BatchHeader.sizeInBytes(bytes, at) != bytes.remaining()
                 || BatchHeader.baseOffset(bytes, at) != was.baseOffset()
                 || BatchHeader.lastOffset(bytes, at) != was.lastOffset()) {
-            throw new IllegalArgumentException("the replacement of " + was + " has other offsets or no length");
+            throw new IllegalArgumentException("the replacement for " + was + " has different offsets or an invalid length");
         }
         output.add(batch.lsn(), bytes);
     }

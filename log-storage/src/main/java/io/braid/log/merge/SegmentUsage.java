@@ -9,21 +9,24 @@ import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.io.IOException;
 
-/** How much of a sealed segment is live, and whether its partitions lie scattered over it. Used by one background thread at a time. */
+/**
+ * Tracks how much of a sealed segment is live and whether its partitions are scattered. Used by one background thread
+ * at a time.
+ */
 final class SegmentUsage {
-    /** Of the header and the ends of a sorted file. */
+    /** The approximate fixed size of a sorted file's header and trailer. */
     private static final int FILE_OVERHEAD = 256;
 
     private static final int PARTITION_OVERHEAD = 72;
     private static final int BATCH_OVERHEAD = 12;
 
-    /** Runs of this size are long enough: sorting would not make reads of them faster. */
+    /** Runs of this size are long enough that sorting would not speed up reading them. */
     private static final long LONG_RUN_BYTES = 64 << 10;
 
-    /** Sorting copies the whole segment, which pays once one in so many of its bytes is scattered. */
+    /** Sorting copies the entire segment, which pays off once 1/n of its bytes are scattered. */
     private static final long SCATTERED_SHARE = 4;
 
-    /** Two batches no farther apart than this are read in one go. */
+    /** Two batches at most this far apart are read together. */
     private static final long GAP_BYTES = 256;
 
     private long keptBytes;
@@ -32,7 +35,7 @@ final class SegmentUsage {
     private long deadSinceMs = -1;
     private Boolean scattered;
 
-    /** Looks at the segment's directory; blocks. */
+    /** Updates the usage from the segment's directory. Blocks. */
     void look(Segment segment, PartitionTableSnapshot partitions, CompactedSet compacted, long nowMs)
             throws IOException {
         keptBytes = FILE_OVERHEAD;
@@ -58,7 +61,10 @@ final class SegmentUsage {
         }
     }
 
-    /** By offsets; exact but for the one segment in which the log start lies, or where compaction has come to. */
+    /**
+     * Estimates the live fraction from offsets. Exact except in the segment that contains the log start offset or the
+     * compacted end offset.
+     */
     private static double liveShare(DirectoryEntry entry, PartitionTableSnapshot partitions, CompactedSet compacted)
             throws IOException {
         int row = partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
@@ -73,7 +79,7 @@ final class SegmentUsage {
         return (entry.lastOffset() - start + 1.0) / (entry.lastOffset() - entry.firstOffset() + 1.0);
     }
 
-    /** Bytes of its file once it is merged; an estimate. */
+    /** Returns the estimated file size after a merge. */
     long keptBytes() {
         return keptBytes;
     }
@@ -82,17 +88,20 @@ final class SegmentUsage {
         return (int) keptBatches;
     }
 
-    /** Of the batches in it. */
+    /** Returns the size of the dead batches. */
     long deadBytes() {
         return deadBytes;
     }
 
-    /** When dead bytes were first seen in it by this process; -1 as long as there are none. */
+    /** Returns when this process first saw dead bytes in the segment, or -1 if there are none. */
     long deadSinceMs() {
         return deadSinceMs;
     }
 
-    /** Whether sorting it would make reads of its partitions longer. Reads the whole index when it is asked for the first time. */
+    /**
+     * Returns whether sorting would allow longer sequential reads of the partitions. The first call reads the entire
+     * index.
+     */
     boolean isScattered(Segment segment) throws IOException {
         if (scattered == null) {
             scattered = !segment.isSorted() && isScattered(segment.index());
@@ -100,7 +109,10 @@ final class SegmentUsage {
         return scattered;
     }
 
-    /** Whether enough of its bytes are of partitions that lie in several short runs each, however many others lie in one. */
+    /**
+     * Returns whether enough bytes belong to partitions that are split into several short runs, regardless of how many
+     * other partitions are contiguous.
+     */
     private static boolean isScattered(SegmentIndex index) throws IOException {
         SegmentWalk walk = new SegmentWalk(index);
         long all = 0;

@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A sorted segment, to be merged again. Its owner holds a reference to the file. Used by one thread at a time;
- * blocks.
+ * A merge input that is already sorted. The owner holds a reference to the file. Used by one thread at a time; blocks.
  */
 final class SortedSource implements MergeSource {
     private final Segment segment;

@@ -8,9 +8,9 @@ import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The batch that a merge has come to. Owned by one thread; blocks. */
+/** The current batch of a merge. Owned by one thread; blocks. */
 final class SourceBatch implements BatchSelector.Candidate {
-    /** A larger buffer is made to measure. */
+    /** Buffers above this size are allocated exactly instead of being rounded up. */
     private static final int LARGE_BYTES = 4 << 20;
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
@@ -21,7 +21,7 @@ final class SourceBatch implements BatchSelector.Candidate {
     private boolean read;
     private long bytesRead;
 
-    /** @param itsRow of the batch in the source's index */
+    /** @param itsRow the batch's row in the source's index */
     void set(MergeSource from, DirectoryEntry of, BatchLocation location, int itsRow) {
         source = from;
         partition = of;
@@ -30,7 +30,7 @@ final class SourceBatch implements BatchSelector.Candidate {
         read = false;
     }
 
-    /** Bytes of all batches that were read. */
+    /** Returns the total size of the batches read. */
     long bytesRead() {
         return bytesRead;
     }
@@ -86,7 +86,7 @@ final class SourceBatch implements BatchSelector.Candidate {
                 && BatchHeader.verifyCrc(buffer, 0, at.sizeBytes());
         if (!good) {
             throw new DamagedSegmentException(
-                    source.info().firstSegment(), at.position(), "no good batch with base offset " + at.baseOffset());
+                    source.info().firstSegment(), at.position(), "no valid batch with base offset " + at.baseOffset());
         }
     }
 }

@@ -1,9 +1,10 @@
 /**
- * Merging: sealed segments become sorted ones, with less in them.
+ * Rewrites sealed segments as sorted segments without their dead data.
  *
- * <p>{@link io.braid.log.merge.MergePlanner} decides what is merged, and knows no files. {@link io.braid.log.merge.Merger} has it look over a log and
- * replaces neighbours by one segment; {@link io.braid.log.merge.Compactor} takes the partitions of compacted topics out of their segments. Both have {@link
- * io.braid.log.merge.SegmentMerge} do it, by a rule that says which batches survive ({@link io.braid.log.retention.BatchSelector}), pay from one {@link
- * io.braid.log.merge.MergeBudget}, and write one {@link io.braid.log.merge.LiveManifest}. For the log only.
+ * <p>{@link io.braid.log.merge.MergePlanner} decides what to merge, without any I/O. {@link io.braid.log.merge.Merger}
+ * scans a log and replaces adjacent segments with one; {@link io.braid.log.merge.Compactor} moves the partitions of
+ * compacted topics out of their segments. Both run a {@link io.braid.log.merge.SegmentMerge} with a
+ * {@link io.braid.log.retention.BatchSelector} that selects the surviving batches, and they share one
+ * {@link io.braid.log.merge.MergeBudget} and one {@link io.braid.log.merge.LiveManifest}. Internal to this module.
  */
 package io.braid.log.merge;

@@ -13,34 +13,37 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Reads segments as they were appended, from front to back; for a {@link LogOrderReader}. */
+/** Reads unsorted segments sequentially for a {@link LogOrderReader}. */
 final class AppendedOrder {
-    /** Read at a time. */
+    /** The size of each read. */
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final RunWalk walk = new RunWalk();
     private final CRC32C crc = new CRC32C();
 
-    /** Goes before the other one, to see which topics come next. */
+    /** Runs ahead of the main walk to find the upcoming topics. */
     private final RunWalk ahead = new RunWalk();
 
     private final ExpectedBatches expected = new ExpectedBatches();
-    /** Where that one is in the chunk. */
+    /** The position of {@link #ahead} in the chunk. */
     private int seenTo;
 
-    /** For one chunk after the other; only while reading. */
+    /** Reused for successive chunks; null between reads. */
     private ByteBuffer buffer;
 
-    /** Segment of the place; null at the beginning. */
+    /** The segment of the current position, or null before the first read. */
     private Segment segment;
-    /** Of the entry that is next. */
+    /** The LSN of the next entry. */
     private long lsn;
-    /** Of that entry, or of a frame before it. */
+    /** The position of the next entry, or of a frame that precedes it. */
     private long position;
-    /** End of the document that the place is in the middle of, 0 when a frame is next. */
+    /** The end of the document that contains the current position, or 0 if a frame comes next. */
     private long documentEnd;
 
-    /** Reads on from an entry; returns the LSN of the one that it stopped before. The caller holds a reference to the file. */
+    /**
+     * Reads from {@code fromLsn} and returns the LSN of the first unread entry. The caller holds a reference to the
+     * file.
+     */
     long read(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
         if (segment != extent.segment() || lsn != fromLsn) {
             seek(view, extent.segment(), fromLsn);
@@ -70,7 +73,7 @@ final class AppendedOrder {
         return lsn;
     }
 
-    /** Goes to the last place before an entry that is known. */
+    /** Moves to the last known position at or before an entry. */
     private void seek(EntryView view, Segment to, long wanted) throws IOException {
         segment = null;
         LsnMarks marks = wanted <= to.firstLsn() ? LsnMarks.NONE : view.marks(to);
@@ -85,7 +88,10 @@ final class AppendedOrder {
         documentEnd = endOfDocument > nextPosition ? endOfDocument : 0;
     }
 
-    /** Bytes of the file from the place on; one in the middle of a document gets a frame for the rest of it. */
+    /**
+     * Reads from the current position. A chunk that starts inside a document gets a synthetic frame for the rest of
+     * that document.
+     */
     private ByteBuffer chunk(EntryView view, int length) throws IOException {
         int frame = documentEnd == 0 ? 0 : RunWalk.FRAME_BYTES;
         if (buffer == null || buffer.capacity() < frame + length) {
@@ -102,9 +108,9 @@ final class AppendedOrder {
     }
 
     /**
-     * Offers the batches of a chunk that begins at the place, and moves that behind what was passed.
+     * Offers the batches in a chunk that starts at the current position, and advances past the consumed entries.
      *
-     * @return bytes that are needed from the new place on; 0 when any number will do
+     * @return the number of bytes needed at the new position, or 0 if any number will do
      */
     private long take(ByteBuffer chunk, long endLsn, OrderedPass pass) throws IOException {
         long start = position - (documentEnd == 0 ? 0 : RunWalk.FRAME_BYTES);
@@ -145,12 +151,15 @@ final class AppendedOrder {
             }
             seenTo = expected.isFull() ? ahead.position() : chunk.limit();
         } catch (CorruptRunException e) {
-            seenTo = chunk.limit(); // the reader comes to it
+            seenTo = chunk.limit(); // the main walk reports the corruption
         }
         pass.expect(expected);
     }
 
-    /** The chunk ends within an entry: passes over it if it is not wanted, however large it is; else returns the bytes that it takes. */
+    /**
+     * Handles an entry that extends past the chunk. Skips it if it is not wanted, regardless of its size; otherwise
+     * returns its size.
+     */
     private long passOver(ByteBuffer chunk, long start, OrderedPass pass) throws IOException {
         int header = walk.position();
         boolean wanted = EntryHeader.type(chunk, header) != EntryType.BATCH
@@ -163,10 +172,10 @@ final class AppendedOrder {
         return 0;
     }
 
-    /** Checks a header: the way to the next entry goes by it. */
+    /** Verifies a header, which determines the position of the next entry. */
     private void check(ByteBuffer chunk, int header) throws IOException {
         if (!EntryHeader.verifyCrc(chunk, header, crc)) {
-            throw damage("the entry after " + lsn + " has a wrong CRC");
+            throw damage("the entry after " + lsn + " has a CRC mismatch");
         }
     }
 
@@ -179,13 +188,13 @@ final class AppendedOrder {
         int batch = EntryHeader.payload(chunk, header);
         int size = EntryHeader.payloadLength(chunk, header);
         if (!BatchHeader.verifyCrc(chunk, batch, size)) {
-            throw damage("the batch of entry " + EntryHeader.lsn(chunk, header) + " has a wrong CRC");
+            throw damage("the batch of entry " + EntryHeader.lsn(chunk, header) + " has a CRC mismatch");
         }
         return pass.offer(
                 EntryHeader.lsn(chunk, header), idMsb, idLsb, EntryHeader.partition(chunk, header), chunk, batch, size);
     }
 
-    /** Forgets the place, which may be wrong. */
+    /** Discards the current position, which may be wrong, and returns the exception to throw. */
     private CorruptBatchException damage(String reason) {
         String file = String.valueOf(segment.file().path().getFileName());
         segment = null;

@@ -19,29 +19,32 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Batches of one partition in one segment, on their way to a fetch. What is in memory is taken from the file's mapping: large
- * batches, and runs of batches without a gap (rewritten segments), go out as file ranges, middle ones as slices of the mapping, small ones are copied into one buffer (decision 0002). What
- * may have to come from the disk is read, neighbours by one read, and checked. Owned by one thread.
+ * The batches of one partition in one segment that a fetch returns.
+ *
+ * <p>Batches in the page cache come from the file's mapping. Large batches and contiguous runs (in rewritten segments)
+ * are sent as file ranges, medium batches as slices of the mapping, and small batches are copied into one buffer
+ * (decision 0002). Batches that may be cold are read and verified, with one read for nearby batches. Owned by one
+ * thread.
  */
 public final class BatchRun {
-    /** Batches from this size on go out by sendfile (decision 0002). */
+    /** Batches of at least this size are sent with sendfile (decision 0002). */
     private static final int SEND_FROM_BYTES = 64 << 10;
 
-    /** Batches below this size are copied together; larger ones become parts of their own. */
+    /** Batches below this size are copied into a shared buffer; larger ones become separate parts. */
     private static final int COPY_BELOW_BYTES = 4 << 10;
 
-    /** One look whether pages are in memory serves so much of a file. */
+    /** The maximum range covered by one page cache residency check. */
     private static final int LOOK_AT_ONCE_BYTES = 4 << 20;
 
-    /** Reading so many bytes too much is cheaper than another system call. */
+    /** Reading a gap of this size is cheaper than another system call. */
     private static final int GAP_BYTES = 8 << 10;
 
     private static final int MAX_BATCHES = 4096;
 
-    /** A whole batch that is larger is not copied onto the heap. */
+    /** A single batch above this size is not copied to the heap. */
     private static final int HEAP_BYTES = 1 << 20;
 
-    /** Version of the batch format. */
+    /** The record batch format version. */
     private static final byte MAGIC = 2;
 
     private final int segment;
@@ -55,7 +58,7 @@ public final class BatchRun {
         this.segment = segment;
     }
 
-    /** Takes batches of the first segment that the cursor comes to, within the limits. */
+    /** Collects batches, within the limits, from the first segment that the cursor reaches. */
     static BatchRun collect(BatchCursor cursor, int maxBytes, boolean atLeastOne, long endOffset) throws IOException {
         BatchRun run = null;
         long bytes = 0;
@@ -104,15 +107,15 @@ public final class BatchRun {
         return baseOffsets[0];
     }
 
-    /** Of the first batch. */
+    /** Returns the position of the first batch. */
     long position() {
         return positions[0];
     }
 
     /**
-     * The answer. The caller holds a reference to the file.
+     * Returns the records for the response. The caller holds a reference to the file.
      *
-     * @param mayBeCold the bytes may not be in memory: make them so, and check what comes from the disk
+     * @param mayBeCold whether the bytes may be absent from the page cache; if so, they are loaded and verified
      */
     FetchedRecords read(SegmentFile file, boolean mayBeCold, ByteBufAllocator alloc) throws IOException {
         List<FetchedRecords.Part> parts = new ArrayList<>(count);
@@ -122,7 +125,7 @@ public final class BatchRun {
             int length = span(start);
             boolean resident = !mayBeCold || isResident(file);
             if (!resident) {
-                // The kernel reads ahead: what is found in memory from now on may have come from the disk unchecked.
+                // Because of kernel read-ahead, pages found in memory from now on may have come from disk unverified.
                 file.distrust();
             }
             if (resident && file.mapping().covers(start, length)) {
@@ -139,7 +142,7 @@ public final class BatchRun {
         }
     }
 
-    /** Bytes from {@code start} to where the last batch ends. */
+    /** Returns the distance from {@code start} to the end of the last batch. */
     private int span(long start) {
         long end = start;
         for (int i = 0; i < count; i++) {
@@ -148,7 +151,7 @@ public final class BatchRun {
         return Math.toIntExact(end - start);
     }
 
-    /** Asks for a few MiB at a time, and only where something there is not in memory for the batches themselves. */
+    /** Checks residency a few MiB at a time, and checks individual batches only if such a range is not fully cached. */
     private boolean isResident(SegmentFile file) throws IOException {
         for (int i = 0; i < count; ) {
             long start = positions[i];
@@ -176,7 +179,7 @@ public final class BatchRun {
         return resident;
     }
 
-    /** Takes all batches from memory, where they lie within {@code length} bytes from {@code start} on. */
+    /** Serves all batches from the mapping. They are within {@code length} bytes of {@code start}. */
     private void take(SegmentFile file, long start, int length, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {
         ByteBuffer bytes = file.mapping().range(start, length);
@@ -204,8 +207,8 @@ public final class BatchRun {
                 i++;
             }
         } catch (InternalError e) {
-            // How the JVM reports that a page of a mapping cannot be had.
-            throw new CorruptBatchException("segment " + segment + " cannot be read from " + start + " on: " + e);
+            // The JVM throws this when a mapped page cannot be read.
+            throw new CorruptBatchException("cannot read segment " + segment + " at position " + start + ": " + e);
         } finally {
             if (mapped != null) {
                 mapped.release();
@@ -213,7 +216,7 @@ public final class BatchRun {
         }
     }
 
-    /** The first batch from {@code i} on that does not begin where the one before it ends. */
+    /** Returns the first batch after {@code i} that is not contiguous with its predecessor. */
     private int endWithoutGap(int i) {
         int end = i + 1;
         while (end < count && positions[end] == positions[end - 1] + sizes[end - 1]) {
@@ -222,7 +225,7 @@ public final class BatchRun {
         return end;
     }
 
-    /** The batches {@code [from, to)}, which follow each other without a gap, as one range. */
+    /** Returns the contiguous batches {@code [from, to)} as one file range. */
     private FetchedRecords.FileRange range(SegmentFile file, ByteBuffer mapped, long start, int from, int to)
             throws CorruptBatchException {
         for (int k = from; k < to; k++) {
@@ -233,7 +236,10 @@ public final class BatchRun {
         return new FetchedRecords.FileRange(file, positions[from], length);
     }
 
-    /** Copies the small batches from {@code i} on into one part; returns the first that is not small. */
+    /**
+     * Copies the small batches starting at {@code i} into one part, and returns the index of the first batch not
+     * copied.
+     */
     private int copy(
             SegmentFile file,
             ByteBuffer mapped,
@@ -269,7 +275,7 @@ public final class BatchRun {
         }
     }
 
-    /** Reads all batches. */
+    /** Reads all batches without relying on the mapping. */
     private void readAll(SegmentFile file, boolean mayBeCold, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {
         if (mayBeCold) {
@@ -284,7 +290,7 @@ public final class BatchRun {
         }
     }
 
-    /** What lies apart is asked for at once: the disk reads it side by side, and not each piece when it is waited for. */
+    /** Prefetches all separate ranges together, so that the disk reads them in parallel instead of one at a time. */
     private void readAhead(SegmentFile file) throws IOException {
         FileMapping mapping = file.mapping();
         for (int i = 0; i < count; ) {
@@ -305,7 +311,7 @@ public final class BatchRun {
         return new FetchedRecords.FileRange(file, positions[i], sizes[i]);
     }
 
-    /** The first batch from {@code i} on that is large or lies too far from the one before it to be read with it. */
+    /** Returns the first batch after {@code i} that is too large or too far from its predecessor to be read with it. */
     private int endOfNeighbours(int i) {
         int end = i + 1;
         while (end < count
@@ -317,7 +323,7 @@ public final class BatchRun {
         return end;
     }
 
-    /** Reads the small batches from {@code i} on that lie close together; returns the first that was not. */
+    /** Reads the nearby small batches starting at {@code i}, and returns the index of the first batch not read. */
     private int gather(
             SegmentFile file, int i, boolean mayBeCold, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {
@@ -342,7 +348,10 @@ public final class BatchRun {
         return end;
     }
 
-    /** Makes parts of the batches {@code [from, end)} that were read into the buffer with the gaps between them. */
+    /**
+     * Creates parts for the batches {@code [from, end)}, which were read into the buffer along with the gaps between
+     * them.
+     */
     private void cut(ByteBuf buffer, ByteBuffer bytes, int from, int end, List<FetchedRecords.Part> parts) {
         int partStart = 0;
         int partEnd = 0;
@@ -371,7 +380,7 @@ public final class BatchRun {
         return checked != null && !checked.isChecked(positions[i], sizes[i]);
     }
 
-    /** Reads a batch piece by piece, which checks it and brings it into memory. */
+    /** Reads a batch in chunks to verify it and load it into the page cache. */
     private void checkOnDisk(SegmentFile file, int i) throws IOException {
         ByteBuffer some = file.readPiece(positions[i], sizes[i]);
         boolean good = isBatch(some, 0, i) && isStamped(some, 0, i);
@@ -389,7 +398,7 @@ public final class BatchRun {
         checkBatch(file, bytes, at, i, mustCheck(file, i));
     }
 
-    /** @param wholly not only that what is there is the batch that is looked for */
+    /** @param wholly whether to verify the batch's contents in addition to its base offset and size */
     private void checkBatch(SegmentFile file, ByteBuffer bytes, int at, int i, boolean wholly)
             throws CorruptBatchException {
         boolean good = isBatch(bytes, at, i);
@@ -403,15 +412,14 @@ public final class BatchRun {
         return BatchHeader.baseOffset(bytes, at) == baseOffsets[i] && BatchHeader.sizeInBytes(bytes, at) == sizes[i];
     }
 
-    /** What the broker has set, which the batch's own CRC does not cover. */
+    /** Checks the fields that the batch's CRC does not cover. */
     private boolean isStamped(ByteBuffer bytes, int at, int i) {
         return BatchHeader.leaderEpoch(bytes, at) == leaderEpochs[i] && BatchHeader.magic(bytes, at) == MAGIC;
     }
 
     private void onChecked(SegmentFile file, int i, boolean good, boolean wholly) throws CorruptBatchException {
         if (!good) {
-            throw new CorruptBatchException(file.path().getFileName() + " has no good batch with base offset "
-                    + baseOffsets[i] + " at position " + positions[i]);
+            throw new CorruptBatchException(file.path().getFileName() + " has no valid batch with base offset " + baseOffsets[i] + " at position " + positions[i]);
         }
         if (wholly && file.checked() != null) {
             file.checked().onChecked(positions[i], sizes[i]);
@@ -424,14 +432,17 @@ public final class BatchRun {
         return (int) crc.getValue() == BatchHeader.crc(bytes, at);
     }
 
-    /** A batch's header. */
+    /** Reads a batch's header. */
     static ByteBuffer header(SegmentFile file, BatchLocation at) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
         file.readFully(bytes, at.position());
         return bytes.flip();
     }
 
-    /** A whole batch, checked. Valid as long as the caller holds a reference to the file: a large one is not copied. */
+    /**
+     * Reads and verifies an entire batch. A large batch is not copied, so the result is valid only while the caller
+     * holds a reference to the file.
+     */
     public static ByteBuffer whole(SegmentFile file, BatchLocation at) throws IOException {
         BatchRun run = new BatchRun(at.segment());
         run.add(at.position(), at.sizeBytes(), at.baseOffset(), at.leaderEpoch());

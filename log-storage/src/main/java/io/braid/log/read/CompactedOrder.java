@@ -22,7 +22,7 @@ import java.util.PriorityQueue;
  * the batches of the ordinary segments, drops the originals, and inserts each batch from the run that is current for its offset. Used by one thread; blocks.
  */
 final class CompactedOrder implements LogOrderReader.Sink {
-    /** Stands for the ordinary segments where a run is expected. */
+    /** The run value for offsets that are still in the ordinary segments. */
     private static final int NO_RUN = -1;
 
     private final EntryView view;

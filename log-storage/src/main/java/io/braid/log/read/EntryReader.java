@@ -19,55 +19,55 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Reads a log's entries by LSN, for one follower. Remembers its place, so that following the log costs what is read. Used by one
- * thread at a time, with the views of one log.
+ * Reads a log's entries by LSN for one follower. It remembers its position, so sequential reads need no seek. Used by
+ * one thread at a time, with the views of one log.
  *
- * <p>A run is one range of a file: from the place, to the end of what the view shows of the segment or else to the last mark
- * within {@code maxBytes}, so that as a rule nothing is looked at. A large run goes out by sendfile, a middle one as a
- * slice of the file's mapping; a small one, and one that may be cold, is read into a buffer.
+ * <p>A run is one file range, from the current position to the segment's end in the view or to the last mark within
+ * {@code maxBytes}, so the entries usually need not be parsed. A large run is sent with sendfile and a medium run as a
+ * slice of the file's mapping. A small or possibly cold run is read into a buffer.
  */
 public final class EntryReader {
-    /** Runs from this size on go out by sendfile (decision 0002). */
+    /** Runs of at least this size are sent with sendfile (decision 0002). */
     private static final int SEND_FROM_BYTES = 64 << 10;
 
-    /** Runs above this size are never held in memory of our own, wherever they are. */
+    /** Runs above this size are never read into a buffer, even if they are cold. */
     private static final int HOLD_BYTES = 4 << 20;
 
-    /** Runs below this size are copied: a piece of its own costs more (decision 0002). */
+    /** Runs below this size are copied, which is cheaper than a separate part (decision 0002). */
     private static final int COPY_BELOW_BYTES = 4 << 10;
 
     private static final int SEEK_WINDOW_BYTES = 32 << 10;
 
     private final RunWalk walk = new RunWalk();
 
-    /** Segment of the place; null at the beginning. */
+    /** The segment of the current position, or null before the first read. */
     private Segment segment;
 
     private LsnMarks marks = LsnMarks.NONE;
-    /** The marks are all there will be. */
+    /** Whether the segment is sealed, so that no further marks will be added. */
     private boolean marksComplete;
 
     private long lsn;
-    /** Of the entry with {@link #lsn}, or of the frame that it follows. */
+    /** The position of the entry with {@link #lsn}, or of the frame that precedes it. */
     private long position;
-    /** End of the document that the place is in the middle of, 0 when a frame is next. */
+    /** The end of the document that contains the current position, or 0 if a frame comes next. */
     private long documentEnd;
 
     /**
-     * Reads whole entries from {@code fromLsn} on, never void ones, never beyond the view's end. A run ends at the end of a
-     * segment, so it may be short of {@code maxBytes}. Blocks when the data is cold: on reader threads unless
-     * {@link EntryView#hot}. The CRCs are not checked here: the follower does it.
+     * Reads complete entries from {@code fromLsn} up to the end of the view, excluding truncated entries. A run ends at
+     * the end of its segment, so it may be smaller than {@code maxBytes}. Blocks on cold data: call this on a reader
+     * thread unless {@link EntryView#hot} is true. The follower verifies the CRCs.
      *
-     * @param maxBytes bytes wanted at most; the first entry is returned even when it is larger
-     * @return owned by the caller; empty when {@code fromLsn} is the view's end
-     * @throws LsnGoneException {@code fromLsn} is below what is kept
-     * @throws SegmentGoneException the log was truncated or a segment deleted: take a new view and retry
-     * @throws CorruptRunException the disk has damaged the entries
-     * @throws IllegalArgumentException {@code fromLsn} is above the view's end
+     * @param maxBytes the size limit; the first entry is returned even if it is larger
+     * @return a run owned by the caller; empty if {@code fromLsn} is the end of the view
+     * @throws LsnGoneException if {@code fromLsn} is below the start LSN
+     * @throws SegmentGoneException if the log was truncated or a segment was deleted; retry with a new view
+     * @throws CorruptRunException if the entries are corrupt on disk
+     * @throws IllegalArgumentException if {@code fromLsn} is beyond the end of the view
      */
     public EntryRun read(EntryView view, long fromLsn, int maxBytes, ByteBufAllocator alloc) throws IOException {
         if (fromLsn > view.nextLsn()) {
-            throw new IllegalArgumentException("entry " + fromLsn + " is beyond " + view.nextLsn());
+            throw new IllegalArgumentException("LSN " + fromLsn + " is beyond the log's next LSN " + view.nextLsn());
         }
         if (fromLsn < view.startLsn()) {
             throw new LsnGoneException(fromLsn, view.startLsn());
@@ -137,7 +137,7 @@ public final class EntryReader {
         documentEnd = endOfDocument;
     }
 
-    /** Finds an entry: walks from the last mark before it. */
+    /** Finds an entry by scanning from the preceding mark. */
     private void seek(EntryView.Extent extent, SegmentFile file, long wanted, int logTag) throws IOException {
         int mark = marks.floorLsn(wanted);
         if (mark >= 0 && marks.lsn(mark) == wanted) {
@@ -159,10 +159,13 @@ public final class EntryReader {
                 return;
             }
         }
-        throw new CorruptRunException("segment " + extent.segment().ordinal() + " has no good entry " + wanted);
+        throw new CorruptRunException("segment " + extent.segment().ordinal() + " has no valid entry " + wanted);
     }
 
-    /** The bytes of a run from the place on; a place in the middle of a document gets a frame for the rest of it. */
+    /**
+     * Returns the bytes of a run at the current position. A run that starts inside a document gets a synthetic frame
+     * for the rest of that document.
+     */
     private FetchedRecords bytes(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
         boolean cold = length >= COPY_BELOW_BYTES && segment.mayBeCold(position) && !file.resident(position, length);
         if (length < COPY_BELOW_BYTES || (cold && length <= HOLD_BYTES)) {
@@ -189,7 +192,7 @@ public final class EntryReader {
         return new FetchedRecords.FileRange(file, position, length);
     }
 
-    /** Reads {@code length} bytes from the place on, a frame included as above. */
+    /** Reads {@code length} bytes at the current position, preceded by a synthetic frame if needed. */
     private ByteBuf buffer(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
         int frame = documentEnd == 0 ? 0 : RunWalk.FRAME_BYTES;
         ByteBuf buffer = alloc.directBuffer(frame + length, frame + length);
@@ -209,7 +212,7 @@ public final class EntryReader {
         }
     }
 
-    /** For documents that are larger than what is wanted: looks at their entries. */
+    /** Reads from a document that is larger than the size limit, parsing its entries to find a boundary. */
     private EntryRun readPartOfDocument(SegmentFile file, long endPosition, int maxBytes, ByteBufAllocator alloc)
             throws IOException {
         long wanted = maxBytes;
@@ -264,7 +267,7 @@ public final class EntryReader {
         }
     }
 
-    /** The one entry from the place on, which is not looked at as a whole. */
+    /** Returns the single large entry at the current position without buffering it. */
     private EntryRun readLargeEntry(
             SegmentFile file, long nextLsn, long entryEnd, long endOfDocument, long endPosition, ByteBufAllocator alloc)
             throws IOException {

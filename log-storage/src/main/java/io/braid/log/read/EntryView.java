@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The entries of a log as they were at one moment, by LSN. Immutable; any thread. */
+/** A snapshot of a log's entries, addressed by LSN. Immutable and thread-safe. */
 public final class EntryView implements OrderedLog {
     private final SegmentSet set;
     private final List<Segment> segments;
@@ -25,10 +25,10 @@ public final class EntryView implements OrderedLog {
     private final LsnMarks activeMarks;
 
     /**
-     * Shard thread.
+     * Creates a view. Must be called on the shard thread.
      *
-     * @param active the segment that is written to; null when there is none
-     * @param countedFrom as {@link io.braid.log.table.LogTables#countedFrom}
+     * @param active the active segment, or null if there is none
+     * @param countedFrom see {@link io.braid.log.table.LogTables#countedFrom}
      */
     public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom) {
         this.offsets = new LogOffsets(countedFrom);
@@ -49,19 +49,22 @@ public final class EntryView implements OrderedLog {
         this.hotLsn = oldest == segments.size() ? nextLsn : segments.get(oldest).firstLsn();
     }
 
-    /** Lowest LSN from which all entries can be read. */
+    /** Returns the lowest LSN from which all entries are readable. */
     @Override
     public long startLsn() {
         return startLsn;
     }
 
-    /** Exclusive end. */
+    /** Returns the exclusive end of the view. */
     @Override
     public long nextLsn() {
         return nextLsn;
     }
 
-    /** Lowest LSN of which anything may be left, sorted and compacted segments included; {@link #nextLsn} when there is nothing. */
+    /**
+     * Returns the lowest LSN that may still be stored, including in sorted and compacted segments, or {@link #nextLsn}
+     * if the log is empty.
+     */
     @Override
     public long firstLsn() {
         long first = segments.isEmpty() ? nextLsn : segments.get(0).firstLsn();
@@ -81,15 +84,18 @@ public final class EntryView implements OrderedLog {
         compacted.verify();
     }
 
-    /** Whether reading from {@code lsn} on touches only what was written lately and is almost surely in memory. */
+    /**
+     * Returns whether the entries starting at {@code lsn} were written recently and are almost certainly in the page
+     * cache.
+     */
     public boolean hot(long lsn) {
         return lsn >= hotLsn;
     }
 
-    /** What the view shows of a segment: entries below {@code endLsn}, the last of which ends at {@code endPosition}. */
+    /** The visible part of a segment: the entries below {@code endLsn}, which end at {@code endPosition}. */
     record Extent(Segment segment, long endLsn, long endPosition) {}
 
-    /** Offsets for all of its records. */
+    /** Returns the mapping between LSNs and log-wide offsets. */
     @Override
     public LogOffsets offsets() {
         return offsets;
@@ -135,12 +141,14 @@ public final class EntryView implements OrderedLog {
         return offset <= offsets.of(firstLsn()) ? Optional.empty() : spanFrom(offset - 1);
     }
 
-    /** The segment with an entry of the view. */
+    /** Returns the segment that holds an entry of this view. */
     Extent find(long lsn) throws IOException {
         return extent(segments.get(floor(lsn)));
     }
 
-    /** The segment with an entry, or the next one if that is gone; empty when nothing follows. */
+    /**
+     * Returns the segment that holds an entry, or the next segment if it was deleted. Returns empty if none follows.
+     */
     Optional<Extent> from(long lsn) {
         for (int i = segments.isEmpty() ? 0 : floor(lsn); i < segments.size(); i++) {
             Extent extent = extent(segments.get(i));
@@ -151,7 +159,7 @@ public final class EntryView implements OrderedLog {
         return Optional.empty();
     }
 
-    /** The last segment that begins at or before an entry; the first one if there is none. */
+    /** Returns the index of the last segment that starts at or before an LSN, or 0 if there is none. */
     private int floor(long lsn) {
         int low = 0;
         int high = segments.size() - 1;
@@ -172,7 +180,7 @@ public final class EntryView implements OrderedLog {
                 : new Extent(found, found.endLsn(), found.endPosition());
     }
 
-    /** The way to a segment's entries. Reads the index file of a sealed segment. */
+    /** Returns a segment's LSN marks. Reads the index file if the segment is sealed. */
     LsnMarks marks(Segment segment) throws IOException {
         if (segment == active) {
             return activeMarks;
@@ -185,7 +193,7 @@ public final class EntryView implements OrderedLog {
         return logTag;
     }
 
-    /** @throws SegmentGoneException entries of the view may have become void */
+    /** @throws SegmentGoneException if entries of this view may have been truncated */
     void checkNotTruncated() throws SegmentGoneException {
         if (set.truncations() != truncations) {
             throw new SegmentGoneException("the log was truncated");

@@ -1,9 +1,10 @@
 package io.braid.log.read;
 
 /**
- * Where a leader epoch ends in a partition.
+ * The end of a leader epoch in a partition.
  *
- * @param leaderEpoch the largest epoch with data that is not above the one asked for, or that one itself
- * @param endOffset the offset after its last record
+ * @param leaderEpoch the highest epoch with data that does not exceed the requested epoch, or the requested epoch
+ *     if there is none
+ * @param endOffset the offset after the epoch's last record
  */
 public record EpochEnd(int leaderEpoch, long endOffset) {}

@@ -1,8 +1,8 @@
 package io.braid.log.read;
 
-/** The partitions whose batches come next in a log, in its order. Reused by the reader; for its thread. */
+/** The partitions of the upcoming batches, in log order. Reused by the reader and confined to its thread. */
 public final class ExpectedBatches {
-    /** The most that are told at a time. */
+    /** The maximum number of batches announced at a time. */
     public static final int MOST = 64;
 
     private final long[] idMsbs = new long[MOST];
@@ -18,7 +18,7 @@ public final class ExpectedBatches {
         return count == MOST;
     }
 
-    /** Adds the next one, for which there must be room. */
+    /** Adds the next batch's partition. This object must not be full. */
     public void add(long idMsb, long idLsb, int partition) {
         idMsbs[count] = idMsb;
         idLsbs[count] = idLsb;

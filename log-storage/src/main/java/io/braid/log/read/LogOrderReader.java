@@ -12,25 +12,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the batches of a log in the order in which they were appended, whatever partitions they are of, by the offsets that {@link LogOffsets} gives them.
- * Remembers its place, so that following the log costs what is read. Used by one thread at a time, never a shard's, with the views of one log; blocks.
+ * Reads the batches of all partitions in append order, addressed by their {@link LogOffsets}. It remembers its
+ * position, so sequential reads need no seek. Used by one thread at a time, with the views of one log. It blocks, so
+ * never use it on a shard thread.
  */
 public final class LogOrderReader {
-    /** Which topics are wanted. */
+    /** Selects the topics to read. */
     public interface Topics {
         boolean contains(long idMsb, long idLsb);
 
-        /** Hears which batches are asked about next, so that it can look up their topics side by side. Some of them may not come. */
+        /**
+         * Announces the next batches to be tested, so that their topics can be looked up together. Some of them may
+         * never be tested.
+         */
         default void expect(ExpectedBatches next) {}
     }
 
-    /** Takes what is found. */
+    /** Receives the selected batches. */
     public interface Sink {
-        /** Takes a batch; false when there is no room for it: the reader stops, and goes on with this batch later. */
+        /**
+         * Accepts a batch. Returns false if there is no room; the reader then stops and resumes with this batch later.
+         */
         boolean take(OrderedBatch batch) throws IOException;
     }
 
-    /** Looked at by one step of a search. */
+    /** The number of bytes scanned by one step of a timestamp search. */
     private static final int MAX_SEARCH_BYTES = 16 << 20;
 
     private final AppendedOrder appended = new AppendedOrder();
@@ -41,22 +47,30 @@ public final class LogOrderReader {
         this(SortedWindows.SHARED);
     }
 
-    /** @param windows where it finds the order of sorted segments */
+    /**
+     * Creates a reader.
+     *
+     * @param windows provides the append order of sorted segments
+     */
     public LogOrderReader(SortedWindows windows) {
         this.windows = windows;
         sorted = new SortedOrder(windows);
     }
 
     /**
-     * Reads wanted batches, the first of which may begin before {@code fromOffset} and hold it. Skips deleted batches, and returns compacted batches as compaction left them.
+     * Reads the selected batches. The first one may start before {@code fromOffset} and contain it. Skips deleted
+     * batches, and returns compacted batches as compaction left them.
      *
-     * @param view of the log as it is now
-     * @param fromOffset of the first record that is wanted
-     * @param endOffset exclusive: that of what is committed, or of an earlier entry
-     * @param maxBytes of the log that are looked at, more or less: a call takes a bounded time, whatever the share of what is wanted
-     * @return the offset to go on from: {@code endOffset}, or a smaller one when the sink or {@code maxBytes} ended it
-     * @throws SegmentGoneException the log has changed: take a new view, and call again with the same offsets if the sink has got nothing
-     * @throws CorruptBatchException the disk has damaged what was to be read
+     * @param view a current view of the log
+     * @param fromOffset the offset of the first record to read
+     * @param endOffset the exclusive end: the committed end offset, or the offset of an earlier entry
+     * @param maxBytes the approximate number of bytes to scan, which bounds the duration of a call however few
+     *     batches are selected
+     * @return the offset to continue from: {@code endOffset}, or a lower offset if the sink or {@code maxBytes}
+     *     stopped the read
+     * @throws SegmentGoneException if the log has changed; take a new view and, if the sink received nothing, retry
+     *     with the same offsets
+     * @throws CorruptBatchException if the data is corrupt on disk
      */
     public long read(EntryView view, long fromOffset, long endOffset, int maxBytes, Topics topics, Sink sink)
             throws IOException {
@@ -91,10 +105,10 @@ public final class LogOrderReader {
     }
 
     /**
-     * Finds the first wanted batch with a record at or after a time.
+     * Finds the first selected batch with a record at or after a timestamp.
      *
-     * @param endOffset as for {@link #read}
-     * @return offset of the batch's first record, and its greatest timestamp; empty when there is none
+     * @param endOffset see {@link #read}
+     * @return the offset of the batch's first record and the batch's highest timestamp, or empty if there is none
      */
     public Optional<OffsetAndTimestamp> find(EntryView view, long timestampMs, long endOffset, Topics topics)
             throws IOException {
@@ -130,7 +144,7 @@ public final class LogOrderReader {
         return found.stream().findFirst();
     }
 
-    /** Whether a segment may hold a wanted record at or after a time. */
+    /** Returns whether a segment may hold a selected record at or after a timestamp. */
     private static boolean reaches(Segment segment, long timestampMs, Topics topics) throws IOException {
         if (!segment.isSealed()) {
             return true;

@@ -8,31 +8,31 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The batches of a sorted segment that were appended in one stretch of LSNs, in that order. Immutable, any thread. */
+/** The batches of a sorted segment within one range of LSNs, in LSN order. Immutable and thread-safe. */
 final class LsnWindow {
     private static final int FIRST_BATCHES = 256;
 
-    /** Of memory for each batch, and for each partition. */
+    /** The heap bytes per batch and per partition. */
     private static final int BATCH_BYTES = 24;
 
     private static final int OWNER_BYTES = 20;
 
-    /** The most that a batch takes: one that is alone in its partition. */
+    /** The maximum heap bytes per batch, reached when it is the only batch of its partition. */
     static final int MOST_BATCH_BYTES = BATCH_BYTES + OWNER_BYTES;
 
     private final long fromLsn;
     private final long endLsn;
 
-    // Of each batch, in the order of LSNs; these from fromLsn on, so that of the first batch may be negative.
+    // Per-batch fields in LSN order. LSNs are relative to fromLsn, so the first may be negative.
     private final int[] lsns;
     private final int[] records;
     private final int[] positions;
     private final int[] sizes;
     private final int[] owners;
-    /** The lower half: enough to find damage. */
+    /** The low 32 bits, which suffice to detect corruption. */
     private final int[] baseOffsets;
 
-    // The partitions that they are of.
+    // The partitions that own the batches.
     private final long[] idMsbs;
     private final long[] idLsbs;
     private final int[] partitions;
@@ -69,11 +69,12 @@ final class LsnWindow {
     }
 
     /**
-     * Finds the batches that end behind {@code fromLsn} and begin before {@code endLsn}, which is at most 2^31 - 1 further on. Goes over the whole index.
+     * Scans the entire index for the batches that end after {@code fromLsn} and start before {@code endLsn}. The range
+     * must span at most 2^31 - 1 LSNs.
      *
-     * @param lsnsByRow of all batches, where the index does not have them; else null
-     * @param most that there may be
-     * @return empty when there are more
+     * @param lsnsByRow the LSNs of all batches if the index does not store them, otherwise null
+     * @param most the maximum number of batches
+     * @return the window, or empty if it would exceed the maximum
      */
     static Optional<LsnWindow> find(
             SegmentIndex index, long[] lsnsByRow, LogOffsets offsets, long fromLsn, long endLsn, int most)
@@ -94,17 +95,17 @@ final class LsnWindow {
         return lsns.length;
     }
 
-    /** Of all batches. */
+    /** Returns the total size of the batches. */
     long bytes() {
         return bytes;
     }
 
-    /** Of memory, more or less. */
+    /** Returns the approximate heap size. */
     long heapBytes() {
         return (long) BATCH_BYTES * lsns.length + (long) OWNER_BYTES * partitions.length;
     }
 
-    /** The first batch that ends behind an LSN; {@link #count} if none does. */
+    /** Returns the first batch that ends after an LSN, or {@link #count} if there is none. */
     int firstBehind(long lsn, LogOffsets offsets) {
         int low = 0;
         int high = lsns.length;
@@ -119,7 +120,7 @@ final class LsnWindow {
         return low;
     }
 
-    // ---- batch i, in the order of LSNs
+    // Accessors for batch i in LSN order.
 
     long lsn(int i) {
         return fromLsn + lsns[i];
@@ -133,7 +134,7 @@ final class LsnWindow {
                 && BatchHeader.verifyCrc(bytes, at, sizes[i]);
     }
 
-    /** Its offsets. */
+    /** Returns the number of offsets in the batch. */
     int records(int i) {
         return records[i];
     }
@@ -158,12 +159,12 @@ final class LsnWindow {
         return partitions[owners[i]];
     }
 
-    /** Collects batches in the order of the index. */
+    /** Collects batches in index order. */
     private static final class Search {
         private final long fromLsn;
         private final long endLsn;
 
-        /** LSN from {@link #fromLsn} on, and the batch's place in the other arrays. */
+        /** Packs the LSN relative to {@link #fromLsn} with the batch's index in the other arrays. */
         private long[] order = new long[FIRST_BATCHES];
 
         private int[] records = new int[FIRST_BATCHES];
@@ -184,7 +185,7 @@ final class LsnWindow {
             this.endLsn = endLsn;
         }
 
-        /** Returns false when there are more than {@code most}. */
+        /** Returns false if there are more than {@code most} batches. */
         boolean run(SegmentIndex index, long[] lsnsByRow, LogOffsets offsets, int most) throws IOException {
             RowCursor cursor = new RowCursor();
             boolean[] full = {false};

@@ -2,7 +2,10 @@ package io.braid.log.read;
 
 import java.nio.ByteBuffer;
 
-/** The batch that a {@link LogOrderReader} has come to. One object serves for all of them: it is good until the reader goes on. Used by one thread. */
+/**
+ * The current batch of a {@link LogOrderReader}. The object is reused, so it is valid only until the reader advances.
+ * Used by one thread.
+ */
 public final class OrderedBatch {
     private long offset;
     private long topicIdMsb;
@@ -23,7 +26,7 @@ public final class OrderedBatch {
         sizeBytes = size;
     }
 
-    /** Of its first record among all of the log ({@link LogOffsets}); the others follow one by one. */
+    /** Returns the log-wide offset ({@link LogOffsets}) of the first record. The other records follow consecutively. */
     public long offset() {
         return offset;
     }
@@ -36,12 +39,11 @@ public final class OrderedBatch {
         return topicIdLsb;
     }
 
-    /** Of the topic. */
     public int partition() {
         return partition;
     }
 
-    /** Holds the batch as it is stored, with others, from index {@link #at} on; big-endian, in an array. */
+    /** Returns a big-endian, array-backed buffer that holds the stored batch at index {@link #at}, among other data. */
     public ByteBuffer bytes() {
         return bytes;
     }
@@ -54,7 +56,7 @@ public final class OrderedBatch {
         return sizeBytes;
     }
 
-    /** The batch alone, from index 0 to the limit. */
+    /** Returns a buffer that holds only this batch, from index 0 to the limit. */
     public ByteBuffer records() {
         return bytes.slice(at, sizeBytes);
     }

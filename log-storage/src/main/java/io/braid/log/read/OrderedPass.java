@@ -4,7 +4,7 @@ import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** One call of {@link LogOrderReader}: what is wanted, and how far it has come. Used by one thread. */
+/** The parameters and progress of one {@link LogOrderReader} call. Used by one thread. */
 final class OrderedPass {
     private final LogOffsets offsets;
     private final long fromOffset;
@@ -30,7 +30,7 @@ final class OrderedPass {
         this.sink = sink;
     }
 
-    /** Entries from here on are not wanted. */
+    /** Returns the LSN at which the read ends, exclusive. */
     long endLsn() {
         return endLsn;
     }
@@ -43,17 +43,20 @@ final class OrderedPass {
         return topics.contains(idMsb, idLsb);
     }
 
-    /** What is asked about and offered next. */
+    /** Announces the batches that will be tested and offered next. */
     void expect(ExpectedBatches next) {
         topics.expect(next);
     }
 
-    /** So much of the log was passed over. */
+    /** Charges scanned bytes against the limit. */
     void onRead(long bytes) {
         bytesLeft -= bytes;
     }
 
-    /** Offers a wanted batch that lies at an index of a buffer; false when it was refused, and the pass ends before it. */
+    /**
+     * Offers a selected batch at an index of a buffer. Returns false if the sink rejected it, which ends the pass
+     * before that batch.
+     */
     boolean offer(long lsn, long idMsb, long idLsb, int partition, ByteBuffer bytes, int at, int size)
             throws IOException {
         long offset = offsets.of(lsn);

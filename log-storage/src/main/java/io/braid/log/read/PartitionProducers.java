@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The idempotent producers that a partition knew at one moment. Immutable; usable from any thread. */
+/** A snapshot of a partition's idempotent producers. Immutable and thread-safe. */
 public final class PartitionProducers {
     private final ProducerSnapshot producers;
     private final int tree;
     private final PartitionView view;
     private final Map<Long, Long> transactions;
 
-    /** @param transactions where each producer's open transaction begins, of those that have one */
+    /**
+     * Creates a snapshot.
+     *
+     * @param transactions the first offset of each open transaction, by producer id
+     */
     public PartitionProducers(ProducerSnapshot producers, int tree, PartitionView view, Map<Long, Long> transactions) {
         this.producers = producers;
         this.tree = tree;
@@ -23,17 +27,18 @@ public final class PartitionProducers {
     }
 
     /**
-     * What is known of one producer.
+     * The state of one producer.
      *
-     * @param lastSequence of its newest batch
-     * @param transactionStart first offset of its open transaction, -1 when it has none
-     * @param lastTimestampMs the largest of its newest batch; when that is gone, the time from which the producer's age counts
+     * @param lastSequence the last sequence number of its newest batch
+     * @param transactionStart the first offset of its open transaction, or -1 if it has none
+     * @param lastTimestampMs the highest timestamp of its newest batch or, if that batch was deleted, the time used
+     *     for producer expiration
      */
     public record Producer(long id, short epoch, int lastSequence, long lastTimestampMs, long transactionStart) {}
 
     /**
-     * The producers with the greatest ids, which are those that began last; the greatest first. Looks each one's newest batch up in the
-     * index, which may block.
+     * Returns the producers with the highest ids, which started most recently, in descending order. Looks up each
+     * producer's newest batch in the index, which may block.
      */
     public List<Producer> newest(int max) throws IOException {
         List<Integer> rows = new ArrayList<>();

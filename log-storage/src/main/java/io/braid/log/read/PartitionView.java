@@ -21,24 +21,25 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * A partition as it was at one moment. Immutable; usable from any thread. File access may block when the data is cold:
- * use reader threads unless {@link #hot}. Throws {@link SegmentGoneException} when retention removed what it points to.
+ * A snapshot of a partition. Immutable and thread-safe. Reads may block on cold data, so use a reader thread unless
+ * {@link #hot} is true. Methods throw {@link SegmentGoneException} if retention has removed the data that the view
+ * refers to.
  */
 public final class PartitionView implements ReadableRecords {
-    /** Attempts at a lookup while segments are being rewritten, before it gives up. */
+    /** The maximum number of attempts for a lookup while segments are being rewritten. */
     private static final int LOOKS = 4;
 
-    /** Batches of one producer that a repeated one may be among. */
+    /** The number of a producer's most recent batches that are checked for a duplicate. */
     private static final int PRODUCER_BATCHES = 5;
 
-    /** What {@link #findBatch} says when it gave up: the batch may be there. */
+    /** Returned by {@link #findBatch} when it reaches its search limit; the batch may exist. */
     public static final long GAVE_UP = -1;
 
-    /** Batches of a partition that are looked at for it, with those of other producers. */
+    /** The maximum number of batches, from any producer, that {@link #findBatch} examines. */
     private static final int SEARCHED_BATCHES = 100;
 
     private final SegmentSet set;
-    /** What the index was taken over. */
+    /** The segments at the time of the index snapshot. */
     private final SegmentList segments;
 
     private final PartitionIndex index;
@@ -49,9 +50,11 @@ public final class PartitionView implements ReadableRecords {
     private final long oldestInMemory;
 
     /**
-     * @param segments as of the moment when the index was taken
-     * @param firstAbortMarker the marker offset of the oldest transaction that the log listed as aborted at that moment;
-     *     Long.MAX_VALUE if there was none
+     * Creates a view.
+     *
+     * @param segments the segments at the time of the index snapshot
+     * @param firstAbortMarker the marker offset of the oldest transaction that the log listed as aborted at that
+     *     time, or {@code Long.MAX_VALUE} if there was none
      */
     public PartitionView(
             SegmentSet set,
@@ -71,7 +74,7 @@ public final class PartitionView implements ReadableRecords {
         this.oldestInMemory = index.oldestOffsetInMemory();
     }
 
-    /** A lookup in a view, repeated when segments are rewritten or deleted meanwhile. */
+    /** A lookup in a view, retried if segments are rewritten or deleted concurrently. */
     private interface Look<T> {
         T at(PartitionView view) throws IOException;
     }
@@ -90,7 +93,7 @@ public final class PartitionView implements ReadableRecords {
         }
     }
 
-    /** The same moment of the partition, over the segments as they are by now. */
+    /** Returns the same snapshot of the partition, backed by the current segments. */
     private PartitionView now() {
         SegmentList now = set.list();
         PartitionIndex moved = index.over(now, now.lastSorted());
@@ -110,24 +113,25 @@ public final class PartitionView implements ReadableRecords {
         });
     }
 
-    /** First offset that may be read. */
     @Override
     public long logStartOffset() {
         return logStartOffset;
     }
 
-    /** Offset that the next record gets. */
     @Override
     public long nextOffset() {
         return nextOffset;
     }
 
-    /** Bytes of the partition's live batches; an estimate after its log start has moved. */
+    /** Returns the size of the partition's live batches. This is an estimate once the log start offset has advanced. */
     public long sizeBytes() {
         return sizeBytes;
     }
 
-    /** Whether an offset is in a segment whose index is in memory, and was written so lately that its data almost surely is. */
+    /**
+     * Returns whether an offset is indexed in memory and was written so recently that its data is almost certainly in
+     * the page cache.
+     */
     @Override
     public boolean hot(long offset) {
         if (offset >= nextOffset || offset < oldestInMemory) {
@@ -139,17 +143,16 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /**
-     * Reads whole batches, the first of which contains {@code offset} or is the first after it. At most one segment is read
-     * a call, so an answer may be short of {@code maxBytes}. Bytes that had to come from the disk are checked against their
-     * CRC and are in memory afterwards, so that sending a file range does not block.
+     * Reads complete batches, starting with the one that contains {@code offset} or the first after it. Each call reads
+     * at most one segment, so the result may be smaller than {@code maxBytes}. Data that has to be read from disk is
+     * verified against its CRC and stays in the page cache, so sending a file range does not block.
      *
-     * @param maxBytes bytes wanted at most
-     * @param atLeastOneBatch returns the first batch even when it is larger than {@code maxBytes}
-     * @param endOffset exclusive limit (high watermark): no batch that reaches beyond is returned
-     * @return owned by the caller, who releases it or hands it to a reply; {@link FetchedRecords#EMPTY} when there is
-     *     nothing
-     * @throws SegmentGoneException take a new view and retry
-     * @throws CorruptBatchException the disk has damaged the batch
+     * @param maxBytes the size limit
+     * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
+     * @param endOffset the exclusive limit (high watermark); no batch that extends beyond it is returned
+     * @return records that the caller must release or pass to a response, or {@link FetchedRecords#EMPTY}
+     * @throws SegmentGoneException if the view is stale; retry with a new view
+     * @throws CorruptBatchException if a batch is corrupt on disk
      */
     @Override
     public FetchedRecords read(
@@ -172,12 +175,18 @@ public final class PartitionView implements ReadableRecords {
         });
     }
 
-    /** Whether a gap in the offsets can only mean that the log start has moved. The reader then needs a new view to be told so. */
+    /**
+     * Returns whether a gap in the offsets can only mean that the log start offset has advanced. The reader needs a new
+     * view to learn the new offset.
+     */
     private boolean mayHaveLostItsStart() {
         return set.compacted().isEmpty() && segments.all().stream().anyMatch(Segment::isDropped);
     }
 
-    /** Whether the whole batches from {@code offset} on, below {@code endOffset}, have more than so many bytes. May block. */
+    /**
+     * Returns whether the complete batches from {@code offset} to {@code endOffset} exceed {@code sizeBytes}. May
+     * block.
+     */
     @Override
     public boolean hasMoreThan(long sizeBytes, long offset, long endOffset) throws IOException {
         return look(view -> {
@@ -190,7 +199,10 @@ public final class PartitionView implements ReadableRecords {
         });
     }
 
-    /** Where so many bytes of whole batches end that begin with the one at {@code offset}. May block. */
+    /**
+     * Returns the end offset of the first {@code sizeBytes} of complete batches, starting with the batch at
+     * {@code offset}. May block.
+     */
     @Override
     public long endOffsetOf(long sizeBytes, long offset) throws IOException {
         return lookWithSameAborts(view -> {
@@ -203,7 +215,7 @@ public final class PartitionView implements ReadableRecords {
         });
     }
 
-    /** First record with a timestamp of at least {@code timestampMs}, below {@code endOffset}. May block. */
+    /** Returns the first record below {@code endOffset} with a timestamp of at least {@code timestampMs}. May block. */
     @Override
     public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException {
         return look(view -> view.offsetForTimestampHere(timestampMs, endOffset));
@@ -226,7 +238,7 @@ public final class PartitionView implements ReadableRecords {
         return Optional.empty();
     }
 
-    /** The first record with the partition's largest timestamp, below {@code endOffset}. May block. */
+    /** Returns the first record below {@code endOffset} with the partition's highest timestamp. May block. */
     @Override
     public Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) throws IOException {
         return look(view -> view.maxTimestampHere(endOffset));
@@ -242,8 +254,9 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /**
-     * Where {@code leaderEpoch} ends: the base offset of the first batch with a greater epoch, else the log end. The epoch of
-     * the answer is that of the last batch before it, or the one asked for when there is none. May block.
+     * Returns the end of {@code leaderEpoch}: the base offset of the first batch with a higher epoch, or else the log
+     * end offset. The returned epoch is that of the preceding batch, or the requested epoch if there is none. May
+     * block.
      */
     @Override
     public EpochEnd endOfEpoch(int leaderEpoch) throws IOException {
@@ -256,7 +269,10 @@ public final class PartitionView implements ReadableRecords {
         return new EpochEnd(last.map(BatchLocation::leaderEpoch).orElse(leaderEpoch), Math.max(end, logStartOffset));
     }
 
-    /** Leader epoch of the batch that contains {@code offset}, or of the last one before it; -1 when there is none. */
+    /**
+     * Returns the leader epoch of the batch that contains {@code offset} or of the last batch before it, or -1 if there
+     * is none.
+     */
     @Override
     public int leaderEpochAt(long offset) throws IOException {
         return look(
@@ -264,8 +280,8 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /**
-     * LSN of the entry with the batch that contains {@code offset}, or with the first one after it; empty when there is none. In a segment that was
-     * sorted by release 83ae5b0, that of the segment's first entry. May block.
+     * Returns the LSN of the batch that contains {@code offset} or of the first batch after it, or empty if there is
+     * none. For a segment sorted by release 83ae5b0, returns the segment's first LSN. May block.
      */
     public OptionalLong lsnOf(long offset) throws IOException {
         return look(view -> view.lsnOfHere(offset));
@@ -286,19 +302,22 @@ public final class PartitionView implements ReadableRecords {
                                 (segment, file) -> segment.isSorted() ? segment.firstLsn() : entryLsn(file, at)));
     }
 
-    /** What the header of the entry says that holds a batch. */
+    /** Reads a batch's LSN from its entry header. */
     private static long entryLsn(SegmentFile file, BatchLocation at) throws IOException {
         ByteBuffer entry = ByteBuffer.allocate(EntryHeader.SIZE + BatchHeader.CRC_COVERED_FROM);
         file.readFully(entry, at.position() - EntryHeader.SIZE);
         entry.clear();
         if (EntryHeader.crcCoverage(entry, 0) != entry.limit() || !EntryHeader.verifyCrc(entry, 0, new CRC32C())) {
             throw new CorruptBatchException(
-                    file.path().getFileName() + ": no good entry before the batch at position " + at.position());
+                    file.path().getFileName() + ": no valid entry header before the batch at position " + at.position());
         }
         return EntryHeader.lsn(entry, 0);
     }
 
-    /** Largest timestamp of the batch that ends with {@code lastOffset}; empty when that is gone. May block. */
+    /**
+     * Returns the highest timestamp of the batch that ends at {@code lastOffset}, or empty if it was deleted. May
+     * block.
+     */
     public OptionalLong timestampOfBatch(long lastOffset) throws IOException {
         Optional<BatchLocation> batch = look(view -> view.index.floor(lastOffset));
         return batch.isPresent() && batch.get().lastOffset() == lastOffset
@@ -307,12 +326,13 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /**
-     * Base offset of a producer's batch with these sequences, among its last {@value #PRODUCER_BATCHES}: as many as Kafka remembers, and
-     * as an idempotent client has on the way. It is found through the index, from the producer's newest batch back over those of
-     * other producers, {@value #SEARCHED_BATCHES} in all.
+     * Finds the base offset of a producer's batch with these sequence numbers among its last {@value #PRODUCER_BATCHES}
+     * batches, the number that Kafka caches and that an idempotent client may have in flight. The search walks the
+     * index backward from the producer's newest batch and examines at most {@value #SEARCHED_BATCHES} batches,
+     * including those of other producers.
      *
-     * @param newestOffset last offset of the producer's newest batch
-     * @return empty when there is none; {@link #GAVE_UP} when so many were looked at that nobody can say
+     * @param newestOffset the last offset of the producer's newest batch
+     * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search limit was reached
      */
     public OptionalLong findBatch(long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset)
             throws IOException {
@@ -352,7 +372,7 @@ public final class PartitionView implements ReadableRecords {
                 (segment, file) -> RecordSearch.firstAtOrAfter(BatchRun.whole(file, at), timestampMs, from, end));
     }
 
-    /** What is done with a segment's file while it is retained. */
+    /** An operation on a retained segment file. */
     private interface FileUse<T> {
         T apply(Segment segment, SegmentFile file) throws IOException;
     }

@@ -5,52 +5,64 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.Optional;
 
-/** What clients read by offsets, as it was at one moment: a partition ({@link PartitionView}), or something that looks like one. Any thread. */
+/**
+ * A snapshot of records that clients read by offset: a partition ({@link PartitionView}) or something that behaves like
+ * one. Thread-safe.
+ */
 public interface ReadableRecords {
-    /** First offset that may be read. */
+    /** Returns the first readable offset. */
     long logStartOffset();
 
-    /** Offset that the next record gets. */
+    /** Returns the offset that the next record will get. */
     long nextOffset();
 
-    /** Whether records from an offset on are almost surely in memory, so that reading them does not block. */
+    /**
+     * Returns whether the records starting at an offset are almost certainly in memory, so that reading them does not
+     * block.
+     */
     boolean hot(long offset);
 
     /**
-     * Reads whole batches, the first of which contains {@code offset} or is the first after it. May block.
+     * Reads complete batches, starting with the one that contains {@code offset} or the first after it. May block.
      *
-     * @param maxBytes bytes wanted at most
-     * @param atLeastOneBatch returns the first batch even when it is larger than {@code maxBytes}
-     * @param endOffset exclusive: no batch that reaches beyond is returned
-     * @return owned by the caller; {@link FetchedRecords#EMPTY} when there is nothing
+     * @param maxBytes the size limit
+     * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
+     * @param endOffset the exclusive limit; no batch that extends beyond it is returned
+     * @return records owned by the caller, or {@link FetchedRecords#EMPTY}
      */
     FetchedRecords read(long offset, int maxBytes, boolean atLeastOneBatch, long endOffset, ByteBufAllocator alloc)
             throws IOException;
 
-    /** Whether what lies between the offsets has more than so many bytes. May block. */
+    /** Returns whether the batches between the offsets exceed {@code sizeBytes}. May block. */
     boolean hasMoreThan(long sizeBytes, long offset, long endOffset) throws IOException;
 
-    /** Where so many bytes of whole batches end that begin with the one at {@code offset}. May block. */
+    /**
+     * Returns the end offset of the first {@code sizeBytes} of complete batches, starting with the batch at
+     * {@code offset}. May block.
+     */
     long endOffsetOf(long sizeBytes, long offset) throws IOException;
 
-    /** First record with a timestamp of at least {@code timestampMs}, below {@code endOffset}. May block. */
+    /** Returns the first record below {@code endOffset} with a timestamp of at least {@code timestampMs}. May block. */
     Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException;
 
-    /** A record with the largest timestamp, below {@code endOffset}. May block. */
+    /** Returns a record below {@code endOffset} with the highest timestamp. May block. */
     Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) throws IOException;
 
-    /** Where a leader epoch ends. May block. */
+    /** Returns the end of a leader epoch. May block. */
     EpochEnd endOfEpoch(int leaderEpoch) throws IOException;
 
     /**
-     * Where readers of committed transactions have to stop. May block.
+     * Returns the last stable offset. May block.
      *
-     * @param known what the shard knows of it
+     * @param known the last stable offset according to the shard
      */
     default long stableOffset(long known) throws IOException {
         return known;
     }
 
-    /** Leader epoch of the batch that contains {@code offset}, or of the last one before it; -1 when there is none. May block. */
+    /**
+     * Returns the leader epoch of the batch that contains {@code offset} or of the last batch before it, or -1 if there
+     * is none. May block.
+     */
     int leaderEpochAt(long offset) throws IOException;
 }

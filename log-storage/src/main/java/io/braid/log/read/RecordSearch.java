@@ -7,11 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Looks into a batch's records, decompressing them, but not for their keys and values. Stateless. */
+/** Searches the records of a batch, decompressing them but skipping keys and values. Stateless. */
 final class RecordSearch {
     private RecordSearch() {}
 
-    /** First record of a batch with a timestamp of at least {@code timestampMs} and an offset in {@code [from, end)}. */
+    /**
+     * Returns the batch's first record with a timestamp of at least {@code timestampMs} and an offset in {@code [from,
+     * end)}.
+     */
     static Optional<OffsetAndTimestamp> firstAtOrAfter(ByteBuffer batch, long timestampMs, long from, long end)
             throws IOException {
         try (RecordStream record = RecordStream.ofStored(batch, batch.position(), BufferSupplier.NO_CACHING)) {

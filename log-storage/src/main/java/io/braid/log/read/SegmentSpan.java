@@ -45,7 +45,7 @@ public final class SegmentSpan {
         return offsets.of(fromLsn);
     }
 
-    /** Exclusive. */
+    /** Returns the exclusive end offset. */
     public long endOffset() {
         return offsets.of(endLsn);
     }

@@ -6,25 +6,28 @@ import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads sorted segments in the order in which their batches were appended, which {@link SortedWindows} know; for a {@link LogOrderReader}. */
+/** Reads sorted segments in append order, using {@link SortedWindows}, for a {@link LogOrderReader}. */
 final class SortedOrder {
-    /** So large a part of a file's pages is read as a whole, rather than in the order of the batches. */
+    /**
+     * If a window needs more than 1/n of a file's pages, the entire file is prefetched instead of being read batch by
+     * batch.
+     */
     private static final int WORTH_LOADING = 8;
 
     private static final int PAGE_BYTES = 4096;
 
-    /** Batches are copied out of the file together, up to so many bytes. */
+    /** The maximum size of a group of batches that is copied together. */
     private static final int GROUP_BYTES = 256 << 10;
 
     private final SortedWindows windows;
     private final ExpectedBatches expected = new ExpectedBatches();
 
-    // Only while reading.
+    // Set only during a read.
     private Segment segment;
     private LsnWindow window;
-    /** The next batch of the window. */
+    /** The index of the next batch in the window. */
     private int next;
-    /** The next batches up to {@link #copiedTo}, one behind the other. */
+    /** Contiguous copies of the batches up to {@link #copiedTo}. */
     private ByteBuffer copies;
 
     private int copiedTo;
@@ -34,7 +37,10 @@ final class SortedOrder {
         this.windows = windows;
     }
 
-    /** Reads on from an entry; returns the LSN of the one that it stopped before. The caller holds a reference to the file. */
+    /**
+     * Reads from {@code fromLsn} and returns the LSN of the first unread entry. The caller holds a reference to the
+     * file.
+     */
     long read(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
         segment = extent.segment();
         try {
@@ -53,7 +59,7 @@ final class SortedOrder {
         }
     }
 
-    /** Reads on in the window. */
+    /** Continues reading the current window. */
     private long read(LogOffsets offsets, long fromLsn, OrderedPass pass) throws IOException {
         if (fromLsn == window.fromLsn()) {
             loadFile();
@@ -68,11 +74,14 @@ final class SortedOrder {
             lsn = offsets.nextLsn(at, window.records(next));
             next++;
         }
-        // The last batch may reach beyond the end.
+        // The last batch may extend past the end of the window.
         return next < window.count() ? lsn : Math.max(lsn, window.endLsn());
     }
 
-    /** Has the kernel read the file if most of it is needed for the window: its batches lie all over it. */
+    /**
+     * Prefetches the file if the window needs much of it, because the window's batches are scattered throughout the
+     * file.
+     */
     private void loadFile() throws IOException {
         long size = segment.endPosition();
         FileMapping mapping = segment.file().mapping();
@@ -82,7 +91,7 @@ final class SortedOrder {
         }
     }
 
-    /** Offers the next batch, if its topic is wanted. */
+    /** Offers the next batch if its topic is selected. */
     private boolean offer(OrderedPass pass) throws IOException {
         if (next == copiedTo) {
             copy(pass);
@@ -95,7 +104,7 @@ final class SortedOrder {
         }
         if (!window.matches(next, copies, at)) {
             throw new CorruptBatchException(
-                    segment.file().path().getFileName() + ": no good batch at position " + window.position(next));
+                    segment.file().path().getFileName() + ": no valid batch at position " + window.position(next));
         }
         pass.onRead(size);
         return pass.offer(
@@ -108,7 +117,10 @@ final class SortedOrder {
                 size);
     }
 
-    /** Copies the next batches out of the file: they lie all over it, and so the processor waits for several at once. */
+    /**
+     * Copies the next batches as a group. They are scattered throughout the file, and grouping lets the CPU overlap the
+     * cache misses.
+     */
     private void copy(OrderedPass pass) throws IOException {
         expected.clear();
         int bytes = 0;

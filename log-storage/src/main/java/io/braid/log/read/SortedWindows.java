@@ -10,21 +10,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * In which order the batches of sorted segments were appended, a window at a time. To find that out takes a pass over a segment's whole index, for which a
- * window has many times the batches of one answer; so windows are kept for whoever comes next. They have a limit together, and go earlier when memory is short.
- * Thread-safe; blocks.
+ * Caches the append order of the batches in sorted segments, one window at a time. Building a window requires a pass
+ * over the segment's entire index, so a window covers many responses and is kept for later readers. The cache has a
+ * size limit, and windows are dropped earlier under memory pressure. Thread-safe; blocks.
  */
 public final class SortedWindows {
-    /** Of the heap. */
+    /** The cache may use 1/n of the heap. */
     private static final int SHARE = 16;
 
-    /** So many logs can be read by turns without making a window twice. */
+    /** The number of logs that can be read alternately without rebuilding a window. */
     private static final int READERS = 16;
 
     private static final int LEAST_BATCHES = 1 << 12;
     private static final int MOST_BATCHES = 1 << 18;
 
-    /** Of all readers of this process. */
+    /** The cache shared by all readers in this process. */
     static final SortedWindows SHARED = ofHeap(Runtime.getRuntime().maxMemory());
 
     private record Held(Segment segment, long fromLsn, long endLsn, long bytes, SoftReference<LsnWindow> window) {
@@ -36,17 +36,17 @@ public final class SortedWindows {
     private final int most;
     private final long maxBytes;
 
-    /** That was used last comes last. */
+    /** Ordered from least to most recently used. */
     private final List<Held> all = new ArrayList<>();
 
     private long bytes;
     private long made;
 
     /**
-     * For some readers.
+     * Creates a cache.
      *
-     * @param most batches of a window, at least 2
-     * @param maxBytes of memory for those that nobody uses
+     * @param most the maximum number of batches per window, at least 2
+     * @param maxBytes the memory limit for windows that are not in use
      */
     public SortedWindows(int most, long maxBytes) {
         this.most = most;
@@ -59,12 +59,12 @@ public final class SortedWindows {
         return new SortedWindows((int) Math.max(LEAST_BATCHES, Math.min(MOST_BATCHES, batches)), bytes);
     }
 
-    /** How many windows had to be made. */
+    /** Returns the number of windows that have been built. */
     public synchronized long made() {
         return made;
     }
 
-    /** The window with an LSN of a segment, whose file the caller has retained. */
+    /** Returns the window that contains an LSN. The caller must have retained the segment's file. */
     LsnWindow at(EntryView view, Segment segment, long lsn) throws IOException {
         Optional<LsnWindow> known = find(segment, lsn);
         if (known.isPresent()) {
@@ -117,7 +117,7 @@ public final class SortedWindows {
         }
     }
 
-    /** Of the batches by row, where the index does not have them. */
+    /** Reads the batches' LSNs by row, for an index that does not store them. */
     private static long[] lsns(Segment segment, SegmentIndex index, int logTag) throws IOException {
         try (SortedFile file = SortedFile.open(segment.file().path(), logTag)) {
             return file.lsns(segment.ordinal(), index.batches());

@@ -1,6 +1,7 @@
 /**
- * Reads a log on any thread, over immutable views of it: a partition's batches ({@link io.braid.log.read.PartitionView}) for consumers, entries in
- * order ({@link io.braid.log.read.EntryReader}) for followers, the batches of all partitions in order ({@link io.braid.log.read.LogOrderReader}) for
- * who reads them as one. Open to other modules.
+ * Reads a log on any thread through immutable views: a partition's batches for consumers
+ * ({@link io.braid.log.read.PartitionView}), entries in LSN order for followers
+ * ({@link io.braid.log.read.EntryReader}), and the batches of all partitions in append order for views
+ * ({@link io.braid.log.read.LogOrderReader}). Other modules may use this package.
  */
 package io.braid.log.read;

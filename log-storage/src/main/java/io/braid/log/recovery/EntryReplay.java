@@ -13,15 +13,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Goes through segments as they were appended, and applies what lies behind the checkpoint to the tables, and to the index rows of those that have no
- * index file.
+ * Replays unsorted segments. Applies the entries after the checkpoint to the tables, and rebuilds the in-memory index
+ * of segments that have no index file.
  *
- * <p>Where the expected entry is missing, the place decides. In a sealed segment, and where there is evidence that the place
- * was forced ({@link LogEvidence}), it is damage: reported, skipped, and the walk goes on behind it. Elsewhere it is the end of
- * the log, as pages that were never forced reach the disk in any order. Used by one thread.
+ * <p>The position of a missing entry determines its meaning. In a sealed segment, or where {@link LogEvidence} shows
+ * that the position was flushed, it is corruption: the replay reports it, skips it and continues. Anywhere else it is
+ * the end of the log, because unflushed pages reach the disk in any order. Used by one thread.
  */
 final class EntryReplay {
-    /** Before the first entry that is found, whatever it is. */
+    /** The expected LSN before the first entry has been found. */
     static final long ANY_LSN = EntryScanner.ANY_LSN;
 
     private static final int MAX_OFFSET_REPORTS = 32;
@@ -40,14 +40,14 @@ final class EntryReplay {
     private long entries;
     private long bytes;
 
-    /** A place in a file from which on nothing good follows in that file, although it was forced. */
+    /** A flushed position after which a file has no valid entry. */
     private record Missing(Segment segment, long position) {}
 
     /**
-     * Begins before the first segment.
+     * Creates a replay positioned before the first segment.
      *
-     * @param from what lies before is in the tables
-     * @param evidence of what was forced
+     * @param from the checkpoint position; earlier entries are already in the tables
+     * @param evidence shows which positions were flushed
      */
     EntryReplay(
             LogContext context,
@@ -67,7 +67,7 @@ final class EntryReplay {
         this.nextLsn = from.lsn() == 0 ? 0 : ANY_LSN;
     }
 
-    /** LSN that the next entry must have. */
+    /** Returns the LSN that the next entry must have. */
     long nextLsn() {
         return nextLsn;
     }
@@ -76,26 +76,27 @@ final class EntryReplay {
         nextLsn = lsn;
     }
 
-    /** Entries that were applied to the tables. */
+    /** Returns the number of entries applied to the tables. */
     long entries() {
         return entries;
     }
 
-    /** Bytes of those. */
+    /** Returns the size of the entries applied to the tables. */
     long bytes() {
         return bytes;
     }
 
-    /** Counts what was applied elsewhere. */
+    /** Adds entries that were applied elsewhere to the totals. */
     void onReplayed(long count, long size) {
         entries += count;
         bytes += size;
     }
 
     /**
-     * Goes through a segment. True when the log ends in it.
+     * Replays a segment and returns whether the log ends in it.
      *
-     * @param sealed a sealed segment was forced as a whole, so nothing in it ends the log
+     * @param sealed whether the segment is sealed; it was then fully flushed, so a missing entry does not end the
+     *     log
      */
     boolean replay(Segment segment, boolean sealed) throws IOException {
         EntryScanner scanner = new EntryScanner(segment.file().channel(), logTag);
@@ -131,14 +132,14 @@ final class EntryReplay {
         }
     }
 
-    /** What the index of a sealed segment knows of a damaged range that ends before the scanner's entry. */
+    /** Describes, from a sealed segment's index, the batches in a corrupt range that ends at the scanner's entry. */
     private static String held(Segment segment, long from, EntryScanner scanner) throws IOException {
         return segment.isSealed()
-                ? "; there were " + HeldBatches.describe(segment.index(), from, scanner.entryPosition())
+                ? "; the range held " + HeldBatches.describe(segment.index(), from, scanner.entryPosition())
                 : "";
     }
 
-    /** Entries were missing at the end of a file: it matters unless the next one goes on where that one ended. */
+    /** Reports invalid bytes at the end of a file, unless the next file continues without an LSN gap. */
     private void reportMissing(long lsn) {
         if (missingFrom != null && lsn != nextLsn) {
             report.lost(nextLsn, lsn, missingFrom.segment.file().path(), missingFrom.position, "no valid entry");
@@ -146,7 +147,7 @@ final class EntryReplay {
         missingFrom = null;
     }
 
-    /** There is no other segment. */
+    /** Called after the last segment. */
     void finish() {
         if (missingFrom != null) {
             report.lost(
@@ -154,7 +155,7 @@ final class EntryReplay {
                     nextLsn,
                     missingFrom.segment.file().path(),
                     missingFrom.position,
-                    "forced entries are gone");
+                    "flushed entries are missing");
         }
     }
 
@@ -210,7 +211,7 @@ final class EntryReplay {
         }
     }
 
-    /** After entries were lost: batches tell which offsets went with them. */
+    /** After a loss of entries, reports the missing offsets that the next batch of a partition reveals. */
     private void reportOffsetsLost(int row, long lsn, Segment segment, long baseOffset, long position) {
         long expected = tables.partitions.nextOffset(row);
         if (report.lost().isPresent() && baseOffset > expected && offsetReports++ < MAX_OFFSET_REPORTS) {
@@ -218,7 +219,7 @@ final class EntryReplay {
                     tables.partitions.topicIdMsb(row),
                     tables.partitions.topicIdLsb(row),
                     tables.partitions.partition(row));
-            String reason = partition + " offsets " + expected + ".." + (baseOffset - 1) + " are among what was lost";
+            String reason = partition + " offsets " + expected + ".." + (baseOffset - 1) + " were lost";
             report.damage(lsn, lsn, segment.file().path(), position, reason);
         }
     }

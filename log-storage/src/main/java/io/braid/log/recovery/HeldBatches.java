@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.StringJoiner;
 import org.apache.kafka.common.Uuid;
 
-/** Says for people what a damaged part of a segment held, as its index knows it. Stateless; blocks. */
+/** Describes the batches in a corrupt range of a segment, based on its index. Stateless; blocks. */
 public final class HeldBatches {
-    /** Partitions that are named; the others are counted. */
+    /** The number of partitions listed by name; the rest are only counted. */
     private static final int NAMED = 8;
 
     private HeldBatches() {}
 
-    /** Partitions and offsets of the batches that reach into a range of positions. */
+    /** Lists the partitions and offsets of the batches that overlap a range of positions. */
     public static String describe(SegmentIndex index, long fromPosition, long toPosition) throws IOException {
         StringJoiner named = new StringJoiner(", ");
         int[] found = {0};
@@ -25,14 +25,14 @@ public final class HeldBatches {
             }
             return true;
         });
-        return found[0] <= NAMED ? named.toString() : named + " and of " + (found[0] - NAMED) + " more partitions";
+        return found[0] <= NAMED ? named.toString() : named + " and " + (found[0] - NAMED) + " more partitions";
     }
 
     public static String partition(long idMsb, long idLsb, int partition) {
         return new Uuid(idMsb, idLsb) + "-" + partition;
     }
 
-    /** Ranges of offsets, inclusive: {@code 4..9 12..12}. */
+    /** Formats inclusive offset ranges, such as {@code 4..9 12..12}. */
     private static String offsets(SegmentIndex index, DirectoryEntry entry, long fromPosition, long toPosition)
             throws IOException {
         StringJoiner ranges = new StringJoiner(" ");

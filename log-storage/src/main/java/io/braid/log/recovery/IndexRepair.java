@@ -27,14 +27,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes a lost or damaged index of an old segment anew, from its entries alone. Stateless; blocks. */
+/** Rebuilds the missing or corrupt index of a sealed segment from its entries. Stateless; blocks. */
 public final class IndexRepair {
     private IndexRepair() {}
 
     /**
      * Writes the index of a segment that has none.
      *
-     * @param older the segments before it
+     * @param older the preceding segments
      */
     public static SegmentInfo rebuild(LogFiles.Sealed sealed, SegmentSet older, int logTag) throws IOException {
         SegmentIndexBuilder builder = builder(sealed.segment(), older);
@@ -51,9 +51,9 @@ public final class IndexRepair {
     }
 
     /**
-     * Writes the index of an open segment anew, in place of the damaged one.
+     * Replaces the corrupt index of an open segment.
      *
-     * @param segments all of the log
+     * @param segments all segments of the log
      */
     public static void rebuild(Segment segment, SegmentSet segments, int logTag) throws IOException {
         Path file = segment.file().path();
@@ -69,12 +69,12 @@ public final class IndexRepair {
         }
     }
 
-    /** Told of what a sorted segment has lost. */
+    /** Receives the corrupt ranges of a sorted segment. */
     interface Damage {
         void found(long position, String reason);
     }
 
-    /** Writes the index of a sorted segment beside it; that counts from then on, whether the segment has one at its end or not. */
+    /** Writes a separate index file for a sorted segment. It takes precedence over any embedded index. */
     static void sorted(Path file, SegmentInfo info, SegmentIndexes older, int logTag, Damage damage)
             throws IOException {
         int[] previous = {-1};
@@ -85,9 +85,10 @@ public final class IndexRepair {
     }
 
     /**
-     * As {@link #sorted}, for a compacted segment, whose partitions may go on from the one before in its run.
+     * Like {@link #sorted}, for a compacted segment, whose partitions may continue from the previous segment of its
+     * run.
      *
-     * @return false when there is no good batch in it, and so no index
+     * @return false if the segment has no valid batch, in which case no index is written
      */
     static boolean compacted(Path file, SegmentInfo info, int run, CompactedSet set, int logTag, Damage damage)
             throws IOException {
@@ -109,7 +110,7 @@ public final class IndexRepair {
         private PartitionKey key;
         private int batches;
 
-        /** @param previous where the link of the current partition goes */
+        /** @param previous receives the previous segment of the current partition */
         Rebuild(SegmentIndexBuilder builder, int[] previous, Damage damage) {
             this.builder = builder;
             this.previous = previous;
@@ -145,9 +146,9 @@ public final class IndexRepair {
     }
 
     /**
-     * What the index of a segment says; empty when there is none that can be used, and it has to be written anew.
+     * Reads a segment's metadata from its index. Returns empty if the index is missing or corrupt and must be rebuilt.
      *
-     * @param firstLsn of the segment, for the report
+     * @param firstLsn the segment's first LSN, for the report
      */
     static Optional<SegmentInfo> read(Path segment, long firstLsn, LossReport report) throws IOException {
         if (!IndexFile.exists(segment)) {
@@ -163,7 +164,7 @@ public final class IndexRepair {
         return Optional.empty();
     }
 
-    /** Makes every index with damage in any of its pages one that cannot be opened, so that it is written anew, and reports it. */
+    /** Reports every index with a corrupt page and invalidates it, so that it is rebuilt. */
     static void removeDamaged(LogFiles files, LossReport report) throws IOException {
         List<Path> all = new ArrayList<>(files.sortedFiles());
         files.sealedSegments().forEach(one -> all.add(one.path()));
@@ -176,7 +177,7 @@ public final class IndexRepair {
                     Path beside = LogFiles.index(segment);
                     report.damage(0, 0, beside, 0, "index: " + e.getMessage());
                     if (LogFiles.isSorted(segment)) {
-                        Files.write(beside, new byte[0]); // comes before the one in the segment
+                        Files.write(beside, new byte[0]); // takes precedence over the embedded index
                     } else {
                         Files.delete(beside);
                     }

@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Up to where a log is known to have been forced: the forced mark, and what the entries in the unsealed files say. The files
- * are read only when asked, as only an anomaly needs it. Used by one thread.
+ * Determines how far a log is known to have been flushed, from the flush mark and the entry headers in unsealed files.
+ * The files are read lazily, because only an anomaly requires them. Used by one thread.
  */
 final class LogEvidence {
     private final List<Path> unsealed;
@@ -25,7 +25,7 @@ final class LogEvidence {
         this.logTag = logTag;
     }
 
-    /** Whether everything before a {@link LogPosition}, and at least the byte there, was forced. */
+    /** Returns whether the log was flushed up to and including the byte at a {@link LogPosition}. */
     boolean covers(long place) throws IOException {
         if (place < forced) {
             return true;

@@ -31,9 +31,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings a shard's log back from its files: finishes or undoes what was under way ({@link UnfinishedMerges}, {@link UnfinishedTruncations}), takes the
- * newest usable checkpoint, opens the sealed segments ({@link SealedSegments}), and replays what follows the checkpoint ({@link EntryReplay}). Chronicle's
- * files are never opened again: each becomes a sealed segment's file that ends where its last good entry ends. Used once, by one thread.
+ * Recovers a shard's log from its files. Completes or rolls back interrupted operations ({@link UnfinishedMerges},
+ * {@link UnfinishedTruncations}), loads the newest valid checkpoint, opens the sealed segments
+ * ({@link SealedSegments}), and replays the entries after the checkpoint ({@link EntryReplay}). Chronicle never reopens
+ * its files: each becomes a sealed segment file that ends after its last valid entry. Used once, by one thread.
  */
 public final class LogRecovery {
     private final LogContext context;
@@ -49,16 +50,18 @@ public final class LogRecovery {
     private Checkpoint.Position from;
     private SegmentManifest manifest;
     private EntryReplay replay;
-    /** The newest segment with an index file: its links lead to index files, so older ones must have them. */
+    /**
+     * The newest segment with an index file. Index files link only to index files, so all older segments need one too.
+     */
     private int lastIndexed = -1;
 
     /**
-     * A log as it was found.
+     * A recovered log.
      *
-     * @param nextOrdinal of the segment that the next append begins
-     * @param replayedBytes of the entries after the checkpoint that was used
-     * @param manifest of the sorted segments
-     * @param lost what was forced and is missing
+     * @param nextOrdinal the ordinal of the segment that the next append starts
+     * @param replayedBytes the size of the entries after the loaded checkpoint
+     * @param manifest the manifest of sorted segments
+     * @param lost the flushed entries that are missing
      */
     public record Recovered(
             LogTables tables,
@@ -80,8 +83,8 @@ public final class LogRecovery {
     }
 
     /**
-     * Recovers a log. Index files are trusted as far as their headers are whole, for there may be many; when another page turns out
-     * to be damaged, all of them are checked and recovery begins again.
+     * Recovers a log. Because there may be many index files, only their headers are verified. If another page turns out
+     * to be corrupt, all index files are verified and recovery restarts.
      */
     public static Recovered recover(LogContext context, int logTag, long producerSeed) throws IOException {
         try {
@@ -164,7 +167,7 @@ public final class LogRecovery {
         if (LogPosition.segment(forcedMark) > last
                 && forcedMark > LogPosition.of(from.segment(), from.position())
                 && LogPosition.position(forcedMark) > 0) {
-            report.lost(nextLsn, nextLsn, files.directory(), 0, "a segment that was forced is missing");
+            report.lost(nextLsn, nextLsn, files.directory(), 0, "a flushed segment is missing");
         }
         return Math.max(last, Math.max(from.segment(), LogPosition.segment(forcedMark))) + 1;
     }
@@ -186,14 +189,14 @@ public final class LogRecovery {
         from = new Checkpoint.Position(0, 0, 0, 0);
     }
 
-    /** A segment that is taken up in its turn. */
+    /** The step that loads one segment, to be run in ordinal order. */
     private record Turn(int ordinal, Take take) {
         interface Take {
             void run() throws IOException;
         }
     }
 
-    /** Takes up the segments that are sealed, or should be, in log order. */
+    /** Loads the segments that are or should be sealed, in log order. */
     private void takeSealed() throws IOException {
         List<Turn> turns = new ArrayList<>();
         List<LogFiles.Sealed> missing = sealed.missing(manifest);
@@ -263,7 +266,7 @@ public final class LogRecovery {
         }
     }
 
-    /** A sorted segment lies below the checkpoint, or there is none: then its batches are replayed. */
+    /** Loads a sorted segment. It is normally below the checkpoint; without a checkpoint, its batches are replayed. */
     private void takeSorted(SegmentManifest.Sorted one) throws IOException {
         Segment segment = sealed.sorted(one);
         segments.add(segment);
@@ -287,7 +290,7 @@ public final class LogRecovery {
         }
     }
 
-    /** Goes through Chronicle's files in order until the log ends, and turns each into a sealed segment's file. */
+    /** Replays Chronicle's files in order until the log ends, and converts each into a sealed segment file. */
     private void takeUnsealed(List<LogFiles.Unsealed> unsealed) throws IOException {
         List<Segment> taken = new ArrayList<>();
         boolean ended = false;
@@ -325,7 +328,10 @@ public final class LogRecovery {
         files.removeQueues();
     }
 
-    /** Whether the file after {@code last} begins with a truncation to where the walk has come: the log goes on there. */
+    /**
+     * Returns whether the file after {@code last} starts with a truncation to the current LSN, so that the log
+     * continues there.
+     */
     private boolean isTruncatedHere(List<LogFiles.Unsealed> unsealed, LogFiles.Unsealed last) throws IOException {
         int next = unsealed.indexOf(last) + 1;
         return next < unsealed.size()
@@ -333,8 +339,8 @@ public final class LogRecovery {
     }
 
     /**
-     * LSN that the first unsealed file should begin with: segments below the checkpoint may have been deleted before it, but nothing that
-     * comes after the checkpoint.
+     * Returns the expected first LSN of the first unsealed file. Earlier segments may have been deleted, but only below
+     * the checkpoint.
      */
     private long firstAfterDeleted(Path path) throws IOException {
         long found = firstLsn(path);

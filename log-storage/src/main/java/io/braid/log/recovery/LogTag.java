@@ -16,20 +16,20 @@ import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /**
- * A log's tag: from its properties, else from the first good entry of its files, each of which bears it under its CRC. Stateless;
- * blocks.
+ * Determines a log's tag from its properties file, or else from its first valid entry; every entry carries the tag
+ * under its CRC. Stateless; blocks.
  */
 public final class LogTag {
-    /** Where a tag is looked for in a file. */
+    /** The size of the file prefix that is searched for a tag. */
     private static final int SEARCHED_BYTES = 1 << 20;
 
     private LogTag() {}
 
     /**
-     * The tag of a log that is about to be recovered, 0 for one without files. Properties that are missing or damaged are written
-     * anew.
+     * Returns the tag of a log that is about to be recovered, or 0 if it has no files. Rewrites a missing or corrupt
+     * properties file.
      *
-     * @throws IOException there are segments, but no entry that could be read tells the tag
+     * @throws IOException if segments exist but no entry is readable
      */
     public static int recover(LogContext context) throws IOException {
         LogFiles files = context.files();
@@ -48,20 +48,19 @@ public final class LogTag {
                                 0,
                                 files.properties(),
                                 0,
-                                "missing or damaged; written anew, with the tag of the entries in "
-                                        + segment.path().getFileName());
+                                "missing or corrupt; rewritten with the tag of the entries in " + segment.path().getFileName());
                 files.writeTag(context.shard(), found.getAsInt());
                 return found.getAsInt();
             }
         }
         if (segments.stream().anyMatch(SegmentPath::hasEntries)) {
-            throw new IOException(files.properties() + " is missing or damaged, and no entry of the log can be read");
+            throw new IOException(files.properties() + " is missing or corrupt, and no entry of the log can be read");
         }
         Files.deleteIfExists(files.properties());
         return 0;
     }
 
-    /** The tag as the segments tell it. */
+    /** Returns the tag found in the segments, if any. */
     public static OptionalInt find(LogFiles files) throws IOException {
         for (SegmentPath segment : segments(files)) {
             OptionalInt found = tagOf(segment);
@@ -80,7 +79,7 @@ public final class LogTag {
         return segments;
     }
 
-    /** A file with entries; it has some for sure if it is sealed. */
+    /** A segment file. Only a sealed file is certain to have entries. */
     private record SegmentPath(Path path, boolean sorted, boolean hasEntries) {}
 
     private static OptionalInt tagOf(SegmentPath segment) throws IOException {

@@ -5,7 +5,7 @@ import io.braid.log.files.LogContext;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What the recovery of a log finds damaged, and what of that is lost. Used by one thread. */
+/** Collects the corruption and data loss found during recovery. Used by one thread. */
 final class LossReport {
     private final LogContext context;
     private LostEntries lost;
@@ -14,12 +14,12 @@ final class LossReport {
         this.context = context;
     }
 
-    /** Tells of damage that nothing is lost by. */
+    /** Reports corruption that caused no data loss. */
     void damage(long fromLsn, long toLsn, Path file, long position, String reason) {
         context.events().onDamage(context.shard(), fromLsn, toLsn, file, position, reason);
     }
 
-    /** Tells of entries that are gone, though they were forced. */
+    /** Reports flushed entries that are missing. */
     void lost(long fromLsn, long toLsn, Path file, long position, String reason) {
         lost = lost == null
                 ? new LostEntries(fromLsn, toLsn, reason)

@@ -20,15 +20,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens the sealed segments of a log that is recovered: writes indexes anew where they are missing or damaged, and finds out what segments that are short
- * or gone have held. Used by one thread; blocks.
+ * Opens sealed segments during recovery. Rebuilds missing or corrupt indexes, and determines what truncated or missing
+ * segments contained. Used by one thread; blocks.
  */
 final class SealedSegments {
     private final LogFiles files;
     private final SegmentSet segments;
     private final int logTag;
     private final LossReport report;
-    /** Sorted segments whose index had to be made of what was left of them. */
+    /** Sorted segments whose index had to be rebuilt from incomplete data. */
     private final Set<SegmentManifest.Lost> incomplete = new HashSet<>();
 
     SealedSegments(LogFiles files, SegmentSet segments, int logTag, LossReport report) {
@@ -38,7 +38,7 @@ final class SealedSegments {
         this.report = report;
     }
 
-    /** Opens a sorted segment that stands in the log. */
+    /** Opens a sorted segment that is not compacted. */
     Segment sorted(SegmentManifest.Sorted named) throws IOException {
         Path file = files.directory().resolve(named.file());
         Optional<SegmentInfo> read = IndexRepair.read(file, named.firstLsn(), report);
@@ -56,7 +56,7 @@ final class SealedSegments {
         return (position, reason) -> report.damage(named.firstLsn(), named.endLsn(), file, position, reason);
     }
 
-    /** Those that were opened although batches are missing, and no index says which. */
+    /** Returns the opened segments that lost batches and have no index to identify them. */
     Set<SegmentManifest.Lost> incomplete() {
         return incomplete;
     }
@@ -72,7 +72,7 @@ final class SealedSegments {
                         || IndexRepair.compacted(
                                 file, info, named.run(), segments.compacted(), logTag, damage(named, file));
                 if (!usable) {
-                    report.damage(named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no good batch");
+                    report.damage(named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no valid batch");
                     continue;
                 }
                 if (Files.size(file) < info.endPosition()) {
@@ -81,7 +81,7 @@ final class SealedSegments {
                             named.endLsn(),
                             file,
                             Files.size(file),
-                            "a compacted segment is cut short");
+                            "a compacted segment is truncated");
                 }
                 Segment segment = Segment.sealed(info, SegmentFile.sealed(file));
                 segments.compacted(segments.compacted().with(List.of(CompactedSet.Member.of(segment, named.run()))));
@@ -89,7 +89,10 @@ final class SealedSegments {
         }
     }
 
-    /** Segments of which only the index is there; without those that a sorted segment has replaced, whose indexes go. */
+    /**
+     * Returns the segments of which only the index exists. Segments that a sorted segment has replaced are omitted, and
+     * their indexes are deleted.
+     */
     List<LogFiles.Sealed> missing(SegmentManifest manifest) throws IOException {
         List<LogFiles.Sealed> found = new ArrayList<>();
         for (LogFiles.Sealed one : files.lostSegments()) {
@@ -102,13 +105,19 @@ final class SealedSegments {
         return found;
     }
 
-    /** A segment whose index is there without its file: its place is kept, so that what lies before it is found. Empty when the index is damaged too. */
+    /**
+     * Returns a placeholder for a segment that has an index but no file, so that links to earlier segments still work.
+     * Returns empty if the index is corrupt too.
+     */
     Optional<Segment> withoutFile(LogFiles.Sealed missing) throws IOException {
         return IndexRepair.read(missing.path(), missing.firstLsn(), report)
                 .map(info -> Segment.sealed(info, SegmentFile.missing(missing.path())));
     }
 
-    /** Segments without a file whose batches are all dead were about to be deleted; the others are lost. */
+    /**
+     * Classifies the segments without a file. Those with only dead batches were being deleted; the others are reported
+     * as lost.
+     */
     void judgeMissing(LogTables tables) throws IOException {
         for (Segment segment : segments.all()) {
             if (!segment.file().isMissing()) {
@@ -136,9 +145,9 @@ final class SealedSegments {
     }
 
     /**
-     * Reports a segment that does not hold all that its index knows of.
+     * Reports a segment that is shorter than its index says.
      *
-     * @param replayedTo LSN after its last entry, if it was replayed; else -1
+     * @param replayedTo the LSN after its last entry if it was replayed, otherwise -1
      */
     void checkLength(Segment segment, long replayedTo) throws IOException {
         long bytes = Files.size(segment.file().path());
@@ -149,7 +158,7 @@ final class SealedSegments {
                     segment.endLsn(),
                     segment.file().path(),
                     bytes,
-                    "the file ends there instead of at " + segment.endPosition() + "; behind it were " + held);
+                    "the file ends there instead of at " + segment.endPosition() + "; the missing part held " + held);
         }
     }
 
@@ -165,7 +174,7 @@ final class SealedSegments {
         return end;
     }
 
-    /** Offsets that lost batches of a segment had are not given again. */
+    /** Advances the log end offsets past a segment's lost batches, so that their offsets are not reused. */
     static void adoptOffsets(Segment segment, LogTables tables) throws IOException {
         segment.index().forEach(entry -> {
             int row = tables.partitions.findOrAdd(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
@@ -177,7 +186,7 @@ final class SealedSegments {
         });
     }
 
-    /** Makes a segment the newest of the partitions in it. */
+    /** Records a segment as the newest segment of each of its partitions. */
     static void setNewest(Segment segment, LogTables tables) throws IOException {
         segment.index().forEach(entry -> {
             int row = tables.partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());

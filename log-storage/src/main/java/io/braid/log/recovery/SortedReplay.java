@@ -15,16 +15,19 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** Fills the tables from sorted segments when a log has no checkpoint that can be used. Stateless; blocks. */
+/** Rebuilds the tables from sorted segments when a log has no valid checkpoint. Stateless; blocks. */
 public final class SortedReplay {
     private SortedReplay() {}
 
-    /** Told of damage, as {@link io.braid.log.config.LogListener#onDamage}. */
+    /** Receives corruption reports; see {@link io.braid.log.config.LogListener#onDamage}. */
     public interface Damage {
         void found(long fromLsn, long toLsn, Path file, long position, String reason);
     }
 
-    /** Applies the batches, and then the other entries, to tables that know nothing of them; returns how many. */
+    /**
+     * Applies the batches and then the other entries to tables that do not contain them yet. Returns the number of
+     * entries.
+     */
     public static long replay(Path file, SegmentInfo info, LogTables tables, int logTag, Damage damage)
             throws IOException {
         Replay replay = new Replay(file, info, damage, tables);
@@ -39,7 +42,7 @@ public final class SortedReplay {
         private final Damage damage;
         private final LogTables tables;
         private final List<ByteBuffer> controls = new ArrayList<>();
-        /** First LSN of each leader epoch. */
+        /** The first LSN of each leader epoch. */
         private final TreeMap<Integer, Long> epochs = new TreeMap<>();
 
         private final CRC32C crc = new CRC32C();
@@ -62,7 +65,7 @@ public final class SortedReplay {
                 epochs.merge(EntryHeader.leaderEpoch(copy, 0), EntryHeader.lsn(copy, 0), Math::min);
                 entries++;
             } else {
-                onDamage(0, "an entry has a wrong CRC");
+                onDamage(0, "an entry has a CRC mismatch");
             }
         }
 
@@ -99,10 +102,10 @@ public final class SortedReplay {
     }
 
     /**
-     * Applies the batches of compacted segments that reach beyond what the tables know: the segments that they were taken out of
-     * may be gone, and with them what the entries there said of next offsets and producers.
+     * Applies the compacted batches that are beyond the tables' state. Their source segments may have been deleted,
+     * along with the log end offsets and producer state recorded there.
      *
-     * @param knownOnly leaves out partitions without a row: their topic was deleted
+     * @param knownOnly whether to skip partitions without a row, whose topic was deleted
      */
     static void replayCompacted(CompactedSet set, LogTables tables, boolean knownOnly, int logTag) throws IOException {
         for (CompactedSet.Member member : set.members()) {
@@ -134,7 +137,7 @@ public final class SortedReplay {
         if (producerId >= 0 && (known < 0 || tables.producers.lastOffset(known) < lastOffset)) {
             tables.producers.onBatch(row, batch, 0, 0);
         }
-        // Only what is stable is compacted; the control batch that said so may be nowhere else by now.
+        // Only stable data is compacted, and the marker that ended the transaction may no longer exist.
         tables.transactions.settleBelow(row, lastOffset + 1);
     }
 }

@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings the files in line with the manifest after a crash: what was not finished goes, and so does what has been replaced. Used once, by one
+ * Reconciles the files with the manifest after a crash by deleting unfinished and replaced segments. Used once, by one
  * thread.
  */
 final class UnfinishedMerges {
     private final LogFiles files;
     private final int logTag;
     private final LossReport report;
-    /** Files of which nobody knows what they stand for; they stay for whoever wants to look. */
+    /** Unidentifiable files, which are kept for manual inspection. */
     private final List<Path> unknown = new ArrayList<>();
 
     UnfinishedMerges(LogFiles files, int logTag, LossReport report) {
@@ -36,7 +36,7 @@ final class UnfinishedMerges {
         this.report = report;
     }
 
-    /** What counts from now on. */
+    /** Returns the manifest that is now in effect. */
     SegmentManifest finish() throws IOException {
         boolean there = Files.exists(files.manifest());
         List<Path> sorted = sortedFiles();
@@ -47,7 +47,7 @@ final class UnfinishedMerges {
         }
         SegmentManifest manifest = usable ? withoutMissing(read.get()) : fromFiles(sorted);
         if (!usable) {
-            report.damage(0, 0, files.manifest(), 0, there ? "manifest: damaged" : "manifest: missing");
+            report.damage(0, 0, files.manifest(), 0, there ? "manifest: corrupt" : "manifest: missing");
         }
         Path released = files.directory().resolve(LogFiles.RELEASED_COMPACTED);
         if (!usable || !there || !manifest.equals(read.get()) || Files.exists(released)) {
@@ -75,7 +75,7 @@ final class UnfinishedMerges {
         }
     }
 
-    /** All that releases have ever sorted. */
+    /** Returns the sorted files written by any release. */
     private List<Path> sortedFiles() throws IOException {
         List<Path> found = new ArrayList<>(files.sortedFiles());
         files.sealedSegments().stream().filter(LogFiles.Sealed::isRewritten).forEach(one -> found.add(one.path()));
@@ -85,7 +85,7 @@ final class UnfinishedMerges {
         return found;
     }
 
-    /** One of which the index lies beside keeps its place. */
+    /** Removes missing segments from the manifest, except those that still have a separate index file. */
     private SegmentManifest withoutMissing(SegmentManifest manifest) {
         List<Integer> missing = new ArrayList<>();
         List<SegmentManifest.Lost> lost = new ArrayList<>();
@@ -108,7 +108,10 @@ final class UnfinishedMerges {
         return missing.isEmpty() ? manifest : manifest.without(missing).losing(lost);
     }
 
-    /** Without a manifest: a file has its name only once it is whole, and the newest of those that stand for the same segments holds all of it. */
+    /**
+     * Rebuilds the manifest from the files. A file gets its final name only when it is complete, and the newest of
+     * several files that cover the same segments has all the data.
+     */
     private SegmentManifest fromFiles(List<Path> sorted) throws IOException {
         List<SegmentManifest.Sorted> all = new ArrayList<>();
         for (Path file : sorted) {
@@ -131,7 +134,7 @@ final class UnfinishedMerges {
         return SegmentManifest.EMPTY.with(counting);
     }
 
-    /** By the file's header, or else by its index. */
+    /** Describes a file from its header, or else from its index. */
     private Optional<SegmentManifest.Sorted> describe(Path file) throws IOException {
         String name = file.getFileName().toString();
         try (SortedFile opened = SortedFile.open(file, logTag)) {
@@ -145,7 +148,7 @@ final class UnfinishedMerges {
         }
         try (SegmentIndex index = IndexFile.open(file, () -> {})) {
             SegmentInfo info = index.info();
-            // Which run a compacted segment is of does not matter to what counts.
+            // A compacted segment's run does not affect which batches are live.
             int run = info.firstSegment() >= SegmentManifest.FIRST_COMPACTED ? info.firstSegment() : 0;
             return Optional.of(SegmentManifest.Sorted.of(info, run, name));
         } catch (CorruptIndexException e) {

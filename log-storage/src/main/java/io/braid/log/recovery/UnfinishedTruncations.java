@@ -14,9 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries out truncations. A truncation becomes durable as the first entry of a new file, whose LSN is the one to go on with;
- * what earlier files hold from that LSN on is void and is cut off here: right after, or by the recovery after a crash. In a
- * file LSNs only ascend, so what is void is always its end. Used once, by one thread.
+ * Completes truncations. A truncation becomes durable as the first entry of a new file and carries the LSN at which the
+ * log continues. This class cuts the entries starting at that LSN off the earlier files, either immediately afterward
+ * or during crash recovery. LSNs only increase within a file, so these entries are always a suffix. Used once, by one
+ * thread.
  */
 final class UnfinishedTruncations {
     private static final long ANY_LSN = -1;
@@ -24,10 +25,10 @@ final class UnfinishedTruncations {
     private final LogFiles files;
     private final int logTag;
 
-    /** A segment's file; {@code endLsn} is {@link Long#MAX_VALUE} when it is not known. */
+    /** A segment file. {@code endLsn} is {@link Long#MAX_VALUE} if unknown. */
     private record Candidate(Path path, boolean sealed, long endLsn) {}
 
-    /** Tells where a sealed segment ends as its index says, {@link Long#MAX_VALUE} without index. */
+    /** Returns a sealed segment's end LSN from its index, or {@link Long#MAX_VALUE} if it has no index. */
     interface IndexedEnd {
         long lsn(LogFiles.Sealed segment) throws IOException;
     }
@@ -69,7 +70,7 @@ final class UnfinishedTruncations {
         }
     }
 
-    /** LSN of the truncation entry that a file begins with, or -1. */
+    /** Returns the LSN of the truncation entry at the start of a file, or -1. */
     static long target(Path path, int logTag) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             EntryScanner scanner = new EntryScanner(channel, logTag);

@@ -1,5 +1,5 @@
 /**
- * Brings a log back from its files when it is opened, and repairs what can be made anew from the rest. Read {@link
- * io.braid.log.recovery.LogRecovery} first. For the log only.
+ * Recovers a log from its files when it is opened, and rebuilds the files that can be derived from the others. Read
+ * {@link io.braid.log.recovery.LogRecovery} first. Internal to this module.
  */
 package io.braid.log.recovery;

@@ -5,20 +5,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The rule of a merge: says which batches survive. Asked once for every batch of the sources, partition by partition (ordered by
- * topic id as an unsigned number, then partition), by ascending offsets within one. Called by one background thread; may block.
+ * Selects the batches that survive a merge. It is called once per input batch, ordered by topic id (unsigned),
+ * partition and offset. Called by one background thread; may block.
  *
- * <p>The links between a partition's segments go through its directory entries. So when all batches of a partition in the sources are dropped
- * although there are older ones that still count, these could not be found any more: leave one batch, replaced by an empty one if need be.
- * Dropping by the log start, or a whole topic, never does that.
+ * <p>A partition's segments are linked through its directory entries. Dropping all of a partition's input batches would
+ * therefore make its older live batches unreachable, so keep one batch, replaced by an empty batch if necessary. This
+ * cannot happen when dropping by log start offset or dropping an entire topic.
  */
 public interface BatchSelector {
-    /** Drops nothing. */
+    /** Keeps every batch. */
     BatchSelector KEEP_ALL = batch -> Verdict.KEEP;
 
     Verdict select(Candidate batch) throws IOException;
 
-    /** A batch that is looked at. Good until the selector returns. */
+    /** The batch under consideration. Valid until the selector returns. */
     interface Candidate {
         long topicIdMsb();
 
@@ -26,21 +26,23 @@ public interface BatchSelector {
 
         int partition();
 
-        /** Its row in the index, with position and size in the source. */
+        /** Returns the batch's index row, including its position and size in the source. */
         BatchLocation at();
 
-        /** Its entry's LSN. Reads the entry's header. */
+        /** Returns the LSN of the batch's entry, which may require reading the entry header. */
         long lsn() throws IOException;
 
-        /** The whole batch, CRC checked, between position and limit; not to be changed. Read when it is asked for. */
+        /**
+         * Reads and verifies the entire batch on demand, and returns it between position and limit. Do not modify it.
+         */
         ByteBuffer bytes() throws IOException;
     }
 
-    /** What becomes of a batch. Immutable but for the position of the bytes. */
+    /** The decision for a batch. Immutable except for the position of the replacement buffer. */
     final class Verdict {
-        /** It is copied as it is. */
+        /** Copies the batch unchanged. */
         public static final Verdict KEEP = new Verdict(null);
-        /** It is not in the merged segment. */
+        /** Omits the batch from the merged segment. */
         public static final Verdict DROP = new Verdict(null);
 
         private final ByteBuffer bytes;
@@ -50,15 +52,16 @@ public interface BatchSelector {
         }
 
         /**
-         * Another batch takes its place: with the same base offset, last offset and leader epoch, and a CRC that fits.
+         * Replaces the batch with one that has the same base offset, last offset and leader epoch, and a valid CRC.
          *
-         * @param batch between position and limit; may be used again once the selector is asked for the next batch
+         * @param batch the replacement between position and limit; it may be reused once the selector is called for
+         *     the next batch
          */
         public static Verdict replace(ByteBuffer batch) {
             return new Verdict(batch);
         }
 
-        /** The replacement; null for {@link #KEEP} and {@link #DROP}. */
+        /** Returns the replacement, or null for {@link #KEEP} and {@link #DROP}. */
         public ByteBuffer bytes() {
             return bytes;
         }

@@ -10,16 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds sealed and compacted segments without live data: every batch below its partition's log start, compacted into another segment, or of a
- * partition that is gone.
- * Used once, on a background thread.
+ * Finds sealed and compacted segments without live data, in which every batch is below its log start offset, superseded
+ * by a compacted segment, or from a deleted partition. Used once, on a background thread.
  */
 public final class DeadSegments {
     private final SegmentList segments;
     private final PartitionTableSnapshot partitions;
     private final long lsn;
 
-    /** @param lsn what the partitions are as of: only what lies below it is judged, once it is committed */
+    /**
+     * Creates a search.
+     *
+     * @param lsn the LSN of the partition table snapshot; only segments below it are considered, once it is
+     *     committed
+     */
     public DeadSegments(SegmentList segments, PartitionTableSnapshot partitions, long lsn) {
         this.segments = segments;
         this.partitions = partitions;
@@ -31,9 +35,10 @@ public final class DeadSegments {
     }
 
     /**
-     * The segments without live data.
+     * Returns the segments without live data.
      *
-     * @param checkpointLsn a segment must lie below it: its partitions' offsets are known from there on without it
+     * @param checkpointLsn only segments below this LSN qualify, because the checkpoint preserves their partitions'
+     *     offsets
      */
     public List<Segment> find(long checkpointLsn) throws IOException {
         List<Segment> dead = new ArrayList<>();
@@ -50,7 +55,7 @@ public final class DeadSegments {
         return dead;
     }
 
-    /** Compacted segments in which no partition counts any more. */
+    /** Returns the compacted segments without live data. */
     public List<Segment> findCompacted() throws IOException {
         CompactedSet set = segments.compacted();
         List<Segment> dead = new ArrayList<>();
@@ -63,7 +68,7 @@ public final class DeadSegments {
         return dead;
     }
 
-    /** Whether the newest of the segments is among those found. */
+    /** Returns whether the found segments include the log's newest segment. */
     public boolean isNewest(List<Segment> found) {
         List<Segment> all = segments.all();
         return !found.isEmpty() && found.get(found.size() - 1) == all.get(all.size() - 1);

@@ -1,11 +1,11 @@
 package io.braid.log.retention;
 
 /**
- * A log start that retention wants to move.
+ * A new log start offset computed by retention.
  *
- * @param topicIdMsb high half of the topic id
- * @param topicIdLsb low half of the topic id
- * @param partition partition number
- * @param newLogStart first offset to keep
+ * @param topicIdMsb the high half of the topic id
+ * @param topicIdLsb the low half of the topic id
+ * @param partition the partition index
+ * @param newLogStart the first offset to retain
  */
 public record LogStartAdvance(long topicIdMsb, long topicIdLsb, int partition, long newLogStart) {}

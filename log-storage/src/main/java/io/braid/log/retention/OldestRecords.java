@@ -17,21 +17,24 @@ public final class OldestRecords {
     private static final long MIX = 0x9e3779b97f4a7c15L;
     private static final long MAX_SECONDS = (1L << 32) - 1;
 
-    /** Of indexes, for each partition: beyond so many it is cheaper to look up what is left. */
+    /** The number of index entries per partition beyond which individual lookups are cheaper than the survey. */
     private static final int SURVEYED_ENTRIES = 16;
     /** Marks the timestamp of a partition's first batch, which holds the log start offset under any segment settings. */
     private static final long ANY_SETTINGS = -1;
 
-    /** The time in seconds, rounded down, and below it the hash of whose it is; 0 where nothing is known. */
+    /**
+     * The high half holds the time in seconds, rounded down, and the low half a hash that identifies the owner. 0 means
+     * unknown.
+     */
     private long[] rows = new long[0];
 
     private boolean surveyed;
 
     /**
-     * Learns what it can by reading the indexes of sealed segments from front to back, the first time that it is called. That is several times
-     * cheaper than looking each partition up. Blocks.
+     * On the first call, fills the cache by reading the indexes of sealed segments sequentially, which is several times
+     * cheaper than looking up each partition. Blocks.
      *
-     * @param segments oldest first
+     * @param segments the segments, oldest first
      */
     void survey(PartitionTableSnapshot partitions, List<Segment> segments) {
         if (surveyed) {
@@ -46,7 +49,7 @@ public final class OldestRecords {
                     survey(partitions, segment.index());
                 }
             } catch (IOException e) {
-                // Gone or damaged: its partitions are looked up, which tells what is wrong.
+                // The index is missing or corrupt. The individual lookups will report the problem.
             }
         }
     }

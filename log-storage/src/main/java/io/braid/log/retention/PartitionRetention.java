@@ -31,12 +31,12 @@ public final class PartitionRetention implements RetentionScan {
     private long smallestMs = Long.MAX_VALUE;
 
     /**
-     * For one scan.
+     * Creates a scan.
      *
-     * @param segments of the same moment, oldest first
-     * @param oldest of the same log, from one scan to the next
-     * @param activeSegment ordinal of the segment that is written to, -1 when there is none
-     * @param onSmallest told of the smallest retention.ms of what is in it
+     * @param segments the segments at the time of the snapshot, oldest first
+     * @param oldest the log's cache, kept between scans
+     * @param activeSegment the ordinal of the active segment, or -1 if there is none
+     * @param onSmallest receives the smallest {@code retention.ms} of the data in the active segment
      */
     public PartitionRetention(
             PartitionTableSnapshot partitions,
@@ -75,7 +75,9 @@ public final class PartitionRetention implements RetentionScan {
         return advances;
     }
 
-    /** Some rows, whose topics' settings are asked for together: with a million topics that is a wait for memory for each. */
+    /**
+     * A group of rows whose topic settings are looked up together. With a million topics, each lookup is a cache miss.
+     */
     private final class Together {
         private final RetentionPolicy policy;
         private final int[] rows = new int[TOGETHER];
@@ -93,7 +95,7 @@ public final class PartitionRetention implements RetentionScan {
         }
     }
 
-    /** Looks at the rows, and empties them. */
+    /** Evaluates the rows and clears the group. */
     private void advance(Together some, long nowMs, List<LogStartAdvance> advances) {
         some.policy.of(some.topics, some.count, some.found);
         for (int i = 0; i < some.count; i++) {
@@ -133,7 +135,9 @@ public final class PartitionRetention implements RetentionScan {
         }
     }
 
-    /** The log start that retention asks for; the present one if segments change during the lookup. */
+    /**
+     * Returns the log start offset that retention requires, or the current one if segments change during the lookup.
+     */
     private long newLogStart(int row, Retention retention, long nowMs) throws IOException {
         long start = partitions.logStartOffset(row);
         // The transaction may commit before the result is applied, and this scan has not seen its marker.

@@ -1,8 +1,8 @@
 package io.braid.log.retention;
 
 /**
- * Says that there may be more space to reclaim than before: data died, or what stood in the way of its removal is done. Whoever looks for
- * dead data remembers the count that it has seen. Owned by the shard thread.
+ * Signals that more space may be reclaimable, because data became dead or an obstacle to its removal is gone. Each
+ * scanner remembers the last count that it saw. Owned by the shard thread.
  */
 public final class ReclaimSignal {
     private long count;
@@ -11,7 +11,7 @@ public final class ReclaimSignal {
         count++;
     }
 
-    /** Differs from any earlier value if the signal was raised since. */
+    /** Returns a value that changes whenever the signal is raised. */
     public long count() {
         return count;
     }

@@ -2,15 +2,18 @@ package io.braid.log.retention;
 
 import org.apache.kafka.common.Uuid;
 
-/** What the retention settings of topics are. Called on background threads: implementations are immutable views. */
+/** The retention settings of all topics. Called on background threads, so implementations must be immutable views. */
 public interface RetentionPolicy {
-    /** Those of a topic; {@link Retention#UNLIMITED} when it is unknown, as its data is kept until a topic-deleted entry says otherwise. */
+    /**
+     * Returns a topic's settings. An unknown topic gets {@link Retention#UNLIMITED}, because its data is kept until a
+     * topic deletion entry is applied.
+     */
     Retention of(Uuid topic);
 
     /**
-     * Those of many topics, which may take less time for each than asking for it alone.
+     * Looks up many topics at once, which may be faster than individual calls.
      *
-     * @param found gets those of the first {@code count} topics
+     * @param found receives the settings of the first {@code count} topics
      */
     default void of(Uuid[] topics, int count, Retention[] found) {
         for (int i = 0; i < count; i++) {

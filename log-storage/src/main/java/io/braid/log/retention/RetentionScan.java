@@ -3,20 +3,20 @@ package io.braid.log.retention;
 import java.io.IOException;
 import java.util.List;
 
-/** A look for data past its retention, over an immutable view of a log. Run it on a background thread. */
+/** Scans an immutable view of a log for data past its retention. Run it on a background thread. */
 public interface RetentionScan {
     /**
-     * Finds the log starts that should advance. Reads segment indexes: may block on the disk.
+     * Finds the log start offsets that should advance. Reads segment indexes and may block on the disk.
      *
-     * @param policy the topics' settings
-     * @param nowMs wall-clock time
-     * @return advances for the owner to append as log-start entries; empty when nothing is past its retention
+     * @param policy the topic settings
+     * @param nowMs the wall-clock time
+     * @return the advances for the shard thread to append as log start entries; empty if nothing has expired
      */
     List<LogStartAdvance> run(RetentionPolicy policy, long nowMs) throws IOException;
 
     /**
-     * Makes sure that the active segment is rolled in time for the shortest-lived data in it to be deleted. {@link
-     * #run} does that too; this is for a replica that does not decide log starts.
+     * Ensures that the active segment rolls in time for its shortest-lived data to be deleted. {@link #run} does this
+     * too; this method is for replicas that do not decide log start offsets.
      */
     void capRoll(RetentionPolicy policy);
 }

@@ -5,8 +5,8 @@ import io.braid.log.table.PartitionTableSnapshot;
 import java.io.IOException;
 
 /**
- * Drops what lies below its partition's log start, was compacted into another segment, or is of a partition that is gone. Used by
- * one thread.
+ * Drops batches that are below their log start offset, superseded by a compacted segment, or from a deleted partition.
+ * Used by one thread.
  */
 public final class RetentionSelector implements BatchSelector {
     private static final int UNKNOWN = -2;
@@ -14,7 +14,7 @@ public final class RetentionSelector implements BatchSelector {
     private final PartitionTableSnapshot partitions;
     private final CompactedSet compacted;
 
-    // Of the partition that was looked at last.
+    // Cached state of the last partition.
     private int row = UNKNOWN;
     private long idMsb;
     private long idLsb;

@@ -1,5 +1,5 @@
 /**
- * Finds data past its retention. A shard gives out a {@link io.braid.log.retention.RetentionScan} of its log, a background thread runs it, and
- * the shard appends the log starts that it found.
+ * Finds data past its retention. A shard creates a {@link io.braid.log.retention.RetentionScan} of its log, a
+ * background thread runs it, and the shard appends the resulting log start offsets.
  */
 package io.braid.log.retention;

@@ -6,12 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tagged numbers of a {@link RowFile}, in a section of their own: 4 bytes tag, 4 bytes zero, 8 bytes value. A reader
- * ignores tags that it does not know.
- * Immutable.
+ * Tagged numbers in a dedicated section of a {@link RowFile}. Each row has a 4-byte tag, 4 zero bytes and an 8-byte
+ * value. Readers ignore unknown tags. Immutable.
  */
 public final class Attributes {
-    /** Section type; the same in all kinds of files. */
+    /** The section type, which is the same in all kinds of files. */
     public static final int SECTION = 1;
 
     private static final int ROW_BYTES = 16;

@@ -6,13 +6,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A growing array of rows of {@code rowBytes} bytes, kept in byte arrays of {@value #CHUNK_ROWS} rows. Fields are
- * addressed by their byte in the row and
- * need no alignment, so a row has no padding. New rows are zero.
+ * A growable array of fixed-size rows, stored in byte arrays of {@value #CHUNK_ROWS} rows. Fields are addressed by byte
+ * offset and need no alignment, so rows have no padding. New rows are zeroed.
  *
- * <p>Two ways to let other threads read: {@link #view} for rows that are never written again (append-only use), and
- * {@link #snapshot} for any rows: chunks are then
- * shared with the snapshot and copied when the owner next writes to them. Owned by one thread.
+ * <p>Other threads can read through a {@link #view}, for rows that are never written again, or through a
+ * {@link #snapshot}, which shares the chunks with copy-on-write. Owned by one thread.
  */
 public final class RowChunks {
     static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -37,7 +35,7 @@ public final class RowChunks {
         this.rowBytes = rowBytes;
     }
 
-    /** Makes room for row numbers below {@code rows}. */
+    /** Ensures capacity for row numbers below {@code rows}. */
     public void ensure(int rows) {
         while (capacity < rows) {
             grow();
@@ -58,7 +56,7 @@ public final class RowChunks {
         capacity += CHUNK_ROWS;
     }
 
-    /** A table of few rows stays small: its only chunk grows by doubling. Views keep the array they know. */
+    /** Doubles the first chunk, so that a table with few rows stays small. Existing views keep the old array. */
     private void growFirstChunk() {
         int rows = capacity == 0 ? FIRST_ROWS : capacity * 2;
         byte[][] grown = chunks.clone();
@@ -109,18 +107,24 @@ public final class RowChunks {
         return chunks[chunk];
     }
 
-    /** The chunks as they are; the reader must keep to rows that are written no more. Needs a safe publication. */
+    /**
+     * Returns a view of the live chunks. Readers must access only rows that are no longer written, and the view must be
+     * published safely.
+     */
     public RowView view() {
         return new RowView(chunks, rowBytes);
     }
 
-    /** All rows as they are now, whatever the owner writes later. One reference a chunk is copied. */
+    /** Returns a snapshot that later writes do not affect. Copies one reference per chunk. */
     public RowView snapshot() {
         Arrays.fill(shared, true);
         return new RowView(chunks.clone(), rowBytes);
     }
 
-    /** Bytes of heap in arrays, with compressed references; exact but for chunks that live on in snapshots. */
+    /**
+     * Returns the heap size of the arrays, assuming compressed references. Excludes chunks that only snapshots still
+     * hold.
+     */
     public long heapBytes() {
         long bytes = align(ARRAY_HEADER_BYTES + 4L * chunks.length) + align(ARRAY_HEADER_BYTES + shared.length);
         for (byte[] chunk : chunks) {

@@ -3,7 +3,7 @@ package io.braid.log.rows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads rows of {@link RowFile}s; keeps the page that it read last. Owned by one thread; blocks. */
+/** Reads rows of {@link RowFile}s and caches the last page. Owned by one thread; blocks. */
 public final class RowCursor {
     private final ByteBuffer page = ByteBuffer.allocate(RowFileFormat.PAGE_BYTES);
     private final PageCrc crc = new PageCrc();
@@ -11,7 +11,7 @@ public final class RowCursor {
     private int pageNumber = -1;
     private int rowStart;
 
-    /** Goes to a row, from 0, of a section; reads and checks its page unless it is the one at hand. */
+    /** Moves to a zero-based row of a section. Reads and verifies its page unless it is cached. */
     public void seek(RowFile inFile, Section section, long row) throws IOException {
         if (row < 0 || row >= section.rows()) {
             throw inFile.damaged("has no row " + row + " in section type " + section.type());

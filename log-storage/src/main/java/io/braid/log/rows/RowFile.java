@@ -13,9 +13,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * An immutable file of sections of rows, in pages with checksums. Rows are read through {@link RowCursor}s; nothing
- * of the file but its header
- * is kept in the heap. Any thread; blocks.
+ * An immutable file of row sections, stored in checksummed pages. Rows are read through {@link RowCursor}s; only the
+ * header is kept on the heap. Thread-safe; blocks.
  */
 public final class RowFile implements AutoCloseable {
     private static final int OPENING_PAGES = 4;
@@ -24,7 +23,7 @@ public final class RowFile implements AutoCloseable {
     private final FileChannel channel;
     private final Function<String, ? extends IOException> damaged;
     private final Map<Integer, Section> sections = new LinkedHashMap<>();
-    /** Position of the first page. */
+    /** The position of the first page. */
     private final long start;
 
     private final long fileBytes;
@@ -40,11 +39,11 @@ public final class RowFile implements AutoCloseable {
     }
 
     /**
-     * Opens a file and checks its header and size; the other pages are checked whenever they are read.
+     * Opens a file and validates its header and size. Other pages are verified on every read.
      *
-     * @param magic kind of file that is expected
-     * @param known types of sections that the caller understands
-     * @param damaged makes the exception for contents that cannot be used, from a reason that names the file
+     * @param magic the expected kind of file
+     * @param known the section types that the caller understands
+     * @param damaged creates the exception for invalid contents from a reason that names the file
      */
     public static RowFile open(
             Path path, long magic, Set<Integer> known, Function<String, ? extends IOException> damaged)
@@ -54,11 +53,11 @@ public final class RowFile implements AutoCloseable {
     }
 
     /**
-     * As {@link #open(Path, long, Set, Function)}, for rows that are a part of a file.
+     * Like {@link #open(Path, long, Set, Function)}, for rows that are embedded in a larger file.
      *
-     * @param channel of the file; closed with the rows, or when they cannot be used
-     * @param start position of the first page
-     * @param bytes of all pages
+     * @param channel the file; closed with this object, or if the contents are invalid
+     * @param start the position of the first page
+     * @param bytes the total size of the pages
      */
     public static RowFile open(
             Path path,
@@ -80,16 +79,16 @@ public final class RowFile implements AutoCloseable {
     }
 
     private void readHeader(long magic, Set<Integer> known) throws IOException {
-        // Whoever opens a file reads on: the next pages come from the disk with the header.
+        // The caller will need the next pages too, so load them from disk with the header.
         long first = Math.min(fileBytes, OPENING_PAGES * RowFileFormat.PAGE_BYTES);
         ByteBuffer header = ByteBuffer.allocate((int) Math.max(first, RowFileFormat.PAGE_BYTES));
         readFully(0, header);
         if (header.getLong(RowFileFormat.MAGIC) != magic) {
-            throw damaged("is not a file of this kind");
+            throw damaged("has the wrong magic number");
         }
         short version = header.getShort(RowFileFormat.FORMAT_VERSION);
         if (version != RowFileFormat.VERSION) {
-            throw damaged("has format version " + version + ", known is " + RowFileFormat.VERSION);
+            throw damaged("has format version " + version + ", but only version " + RowFileFormat.VERSION + " is supported");
         }
         stamp = header.getLong(RowFileFormat.STAMP);
         checkCrc(0, header, new PageCrc());
@@ -122,19 +121,16 @@ public final class RowFile implements AutoCloseable {
                 || rows > Integer.MAX_VALUE
                 || firstPage != expectedPage
                 || pages != RowFileFormat.pages(rows, rowBytes)) {
-            throw damaged("has a wrong section of type " + type);
+            throw damaged("has an invalid section of type " + type);
         }
         if (required && !known.contains(type)) {
-            throw damaged("needs section type " + type + ", which this version does not know");
+            throw damaged("requires section type " + type + ", which this version does not support");
         }
         sections.put(type, new Section(type, rowBytes, required, firstPage, rows));
         return pages;
     }
 
-    /**
-     * A section, empty when the file has none of the type. Its rows are checked to have at least {@code minRowBytes}
-     * bytes.
-     */
+    /** Returns the section of a type, if any, after checking that its rows have at least {@code minRowBytes} bytes. */
     public Optional<Section> section(int type, int minRowBytes) throws IOException {
         Section section = sections.get(type);
         if (section != null && section.rowBytes() < minRowBytes) {
@@ -143,7 +139,7 @@ public final class RowFile implements AutoCloseable {
         return Optional.ofNullable(section);
     }
 
-    /** As {@link #section(int, int)}; a file without the section is damaged. */
+    /** Like {@link #section(int, int)}, but treats a missing section as corruption. */
     public Section requiredSection(int type, int minRowBytes) throws IOException {
         Section section = section(type, minRowBytes).orElse(null);
         if (section == null) {
@@ -160,7 +156,7 @@ public final class RowFile implements AutoCloseable {
     private void checkCrc(int page, ByteBuffer buffer, PageCrc crc) throws IOException {
         int expected = buffer.getInt(RowFileFormat.PAYLOAD_BYTES);
         if (crc.of(stamp, page, buffer, 0, RowFileFormat.PAYLOAD_BYTES) != expected) {
-            throw damaged("has a wrong checksum in page " + page);
+            throw damaged("has a checksum mismatch in page " + page);
         }
     }
 
@@ -173,7 +169,7 @@ public final class RowFile implements AutoCloseable {
         }
     }
 
-    /** The exception that says why this file cannot be used. */
+    /** Returns the exception that reports this file as corrupt. */
     public IOException damaged(String reason) {
         return damaged.apply(path + " " + reason);
     }
@@ -192,7 +188,7 @@ public final class RowFile implements AutoCloseable {
         return fileBytes;
     }
 
-    /** Reads and checks every page. */
+    /** Reads and verifies every page. */
     public void verify() throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(RowFileFormat.PAGE_BYTES);
         PageCrc crc = new PageCrc();

@@ -1,9 +1,9 @@
 package io.braid.log.rows;
 
 /**
- * A file of rows: a header page, then the pages of each section; all pages have {@value #PAGE_BYTES} bytes, of which
- * the last four are a CRC32C. Big-endian.
- * docs/internals/on-disk-format.md has the table of bytes and an example.
+ * The layout of a row file: a header page followed by the pages of each section. Every page has {@value #PAGE_BYTES}
+ * bytes, of which the last four are a CRC32C. Numbers are big-endian. See docs/internals/on-disk-format.md for the byte layout
+ * and an example.
  */
 final class RowFileFormat {
     static final int PAGE_BYTES = 4096;

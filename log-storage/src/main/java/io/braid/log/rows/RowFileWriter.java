@@ -12,9 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes a {@link RowFile}, all rows of all sections in order, under a temporary name; {@link #commit} makes it
- * appear whole or not at all. Without
- * commit, {@link #close} removes what was written. Owned by one thread; blocks.
+ * Writes a {@link RowFile} under a temporary name, with all rows of all sections in order. {@link #commit} publishes it
+ * atomically; without a commit, {@link #close} deletes it. Owned by one thread; blocks.
  */
 public final class RowFileWriter implements AutoCloseable {
     private static final int BUFFERED_PAGES = 64;
@@ -24,13 +23,13 @@ public final class RowFileWriter implements AutoCloseable {
     private final long stamp;
     private final List<Section> sections;
     private final FileChannel channel;
-    /** Where the next flush goes. */
+    /** The file position of the next write. */
     private long position;
 
     private final PageCrc crc = new PageCrc();
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFERED_PAGES * RowFileFormat.PAGE_BYTES);
 
-    /** Number of the page that is being filled, and where it begins in the buffer. */
+    /** The number of the current page and its start in the buffer. */
     private int page;
 
     private int pageStart;
@@ -41,9 +40,9 @@ public final class RowFileWriter implements AutoCloseable {
     /**
      * Creates the temporary file {@code <file>.tmp} and writes the header.
      *
-     * @param magic kind of file
-     * @param stamp a number that tells this file's pages from those of other files
-     * @param sections in the order in which they are going to be written
+     * @param magic identifies the kind of file
+     * @param stamp distinguishes this file's pages from those of other files
+     * @param sections the sections in the order in which they will be written
      */
     public RowFileWriter(Path file, long magic, long stamp, List<Section> sections) throws IOException {
         this.file = file;
@@ -56,9 +55,10 @@ public final class RowFileWriter implements AutoCloseable {
     }
 
     /**
-     * Writes into a file of the caller's, who forces it; {@link #commit} only completes the rows, and {@link #close} does nothing.
+     * Writes into a file that the caller owns and fsyncs. {@link #commit} only completes the rows, and {@link #close}
+     * does nothing.
      *
-     * @param at position of the first page
+     * @param at the position of the first page
      */
     public RowFileWriter(FileChannel into, long at, long magic, long stamp, List<Section> sections) {
         this.file = null;
@@ -105,10 +105,10 @@ public final class RowFileWriter implements AutoCloseable {
     }
 
     /**
-     * The place of the next row, zeroed: its fields are put at the buffer's position and on, or absolutely from the
-     * position. Good until the next call.
+     * Returns a buffer positioned at the next row, which is zeroed. Write its fields relative to that position. Valid
+     * until the next call.
      *
-     * @throws IllegalStateException after the last row of the last section
+     * @throws IllegalStateException if all rows of all sections have been written
      */
     public ByteBuffer row() throws IOException {
         if (section < 0 || rowInSection == sections.get(section).rows()) {
@@ -126,7 +126,7 @@ public final class RowFileWriter implements AutoCloseable {
     private void nextSection() throws IOException {
         do {
             if (++section == sections.size()) {
-                throw new IllegalStateException("more rows than announced");
+                throw new IllegalStateException("more rows written than declared");
             }
         } while (sections.get(section).rows() == 0);
         rowInSection = 0;
@@ -158,10 +158,10 @@ public final class RowFileWriter implements AutoCloseable {
     }
 
     /**
-     * Forces the file, gives it its name in place of an older one, and forces the directory.
+     * Fsyncs the file, renames it over any older version, and fsyncs the directory.
      *
-     * @return size of the file in bytes
-     * @throws IllegalStateException when rows are missing
+     * @return the file size in bytes
+     * @throws IllegalStateException if rows are missing
      */
     public long commit() throws IOException {
         long missing = section < 0 ? 0 : sections.get(section).rows() - rowInSection;

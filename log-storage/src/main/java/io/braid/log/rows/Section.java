@@ -1,13 +1,13 @@
 package io.braid.log.rows;
 
 /**
- * A run of rows of one kind in a {@link RowFile}.
+ * A sequence of rows of one kind in a {@link RowFile}.
  *
- * @param type meaning of the rows; a reader skips types that it does not know
- * @param rowBytes size of a row; a newer writer may append fields, which an older reader skips
- * @param required a reader that does not know the type must not use the file
- * @param firstPage number of the page where it begins
- * @param rows number of rows
+ * @param type the kind of rows; readers skip unknown types
+ * @param rowBytes the row size; a newer writer may append fields, which older readers skip
+ * @param required whether a reader that does not know the type must reject the file
+ * @param firstPage the number of the section's first page
+ * @param rows the number of rows
  */
 public record Section(int type, int rowBytes, boolean required, int firstPage, long rows) {
     public Section {
@@ -16,12 +16,12 @@ public record Section(int type, int rowBytes, boolean required, int firstPage, l
         }
     }
 
-    /** A section that is going to be written; its place is found by the writer. */
+    /** Describes a section to be written. The writer assigns its first page. */
     public static Section of(int type, int rowBytes, long rows) {
         return new Section(type, rowBytes, false, 0, rows);
     }
 
-    /** Rows in each page but the last. */
+    /** Returns the number of rows in a full page. */
     public int rowsPerPage() {
         return RowFileFormat.rowsPerPage(rowBytes);
     }

@@ -1,7 +1,6 @@
 /**
- * Rows of a fixed number of bytes: in the heap ({@link io.braid.log.rows.RowChunks}), where a million of them must
- * cost no objects, and in
- * files of checked pages ({@link io.braid.log.rows.RowFile}), which index files and checkpoints are. The owner of the
- * chunks is the shard thread; views and open files may be used by any thread.
+ * Fixed-size rows, stored on the heap without an object per row ({@link io.braid.log.rows.RowChunks}) or in files of
+ * checksummed pages ({@link io.braid.log.rows.RowFile}), such as index files and checkpoints. The shard thread owns the
+ * chunks; any thread may use views and open files.
  */
 package io.braid.log.rows;

@@ -4,15 +4,16 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Which batches of a file had their CRC checked after they came from the disk: one bit for each batch of at least
- * {@value #MIN_BYTES} bytes, no two of which begin in the same {@value #MIN_BYTES} bytes; smaller ones are copied when they are
- * read, and checked each time. 4 KiB of heap for a file of 128 MiB, in pieces that are made when something is noted. Thread-safe.
+ * Tracks which batches of a file have had their CRC verified since they were read from disk. Each batch of at least
+ * {@value #MIN_BYTES} bytes has one bit, because no two of them start in the same {@value #MIN_BYTES}-byte block.
+ * Smaller batches are copied and verified on every read. Uses 4 KiB of heap for a 128 MiB file, allocated lazily in
+ * pieces. Thread-safe.
  */
 public final class CheckedBatches {
     static final int MIN_BYTES = 4096;
 
     private static final int SHIFT = 12;
-    /** Bits of a piece: 32 MiB of a file. */
+    /** The number of bits per piece, covering 32 MiB of a file. */
     private static final int PIECE_BITS = 8192;
 
     private volatile AtomicIntegerArray[] pieces = new AtomicIntegerArray[4];

@@ -14,25 +14,26 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The compacted segments of a log as they were at one moment. Each belongs to a <em>run</em>: what one pass wrote, sorted by
- * partition, then offset, and complete up to where it ends. So of several runs that hold a partition, the newest counts up to the last offset in it, from there on the next
- * newest that reaches farther, and what was appended behind all of them; whatever a crash leaves of a pass or of a deletion. Immutable; any thread.
+ * A snapshot of a log's compacted segments. Each segment belongs to a <em>run</em>: the output of one pass, sorted by
+ * partition and offset, and complete up to its end. If several runs hold a partition, the newest is valid up to its
+ * last offset, then the next newest that extends further, and finally the batches appended after all of them. This
+ * holds for any state that a crash during a pass or deletion can leave. Immutable and thread-safe.
  */
 public final class CompactedSet implements CompactedSegments {
-    /** Gives the set that counts now; empty for one that always counts. */
+    /** Supplies the log's current set; empty if this set never becomes stale. */
     private final Optional<Supplier<CompactedSet>> current;
-    /** By ascending ordinals. */
+    /** Sorted by ordinal. */
     private final List<Member> members;
 
     /**
      * A compacted segment.
      *
-     * @param run ordinal of the first segment of its run
-     * @param first key in it
-     * @param last key in it
+     * @param run the ordinal of the first segment of its run
+     * @param first its first key
+     * @param last its last key
      */
     public record Member(Segment segment, int run, PartitionKey first, PartitionKey last) {
-        /** Opens the index: blocks. */
+        /** Creates a member from the segment's index. Blocks. */
         public static Member of(Segment segment, int run) throws IOException {
             SegmentIndex index = segment.index();
             return new Member(segment, run, index.key(0), index.key(index.partitions() - 1));
@@ -50,17 +51,17 @@ public final class CompactedSet implements CompactedSegments {
         this.members = List.copyOf(sorted);
     }
 
-    /** A set that always counts. */
+    /** Returns a set that never becomes stale. */
     public static CompactedSet of(List<Member> members) {
         return new CompactedSet(Optional.empty(), members);
     }
 
-    /** The same for a reader that changes the set itself: {@link #verify} always holds. */
+    /** Returns a copy for which {@link #verify} always succeeds, for a reader that changes the set itself. */
     CompactedSet standing() {
         return of(members);
     }
 
-    /** The same set and more; members that it has already are left out. */
+    /** Returns a copy with additional members, ignoring those already present. */
     public CompactedSet with(List<Member> more) {
         List<Member> all = new ArrayList<>(members);
         for (Member member : more) {
@@ -87,7 +88,7 @@ public final class CompactedSet implements CompactedSegments {
         return members;
     }
 
-    /** The segment with an ordinal; null when there is none. */
+    /** Returns the segment with an ordinal, or null if there is none. */
     public Segment get(int ordinal) {
         for (Member member : members) {
             if (member.segment().ordinal() == ordinal) {
@@ -123,7 +124,7 @@ public final class CompactedSet implements CompactedSegments {
         return places;
     }
 
-    /** What a segment holds; nothing when it was dropped, which only dead ones are. */
+    /** Returns a partition's entry in a segment. A dropped segment, which is always dead, has none. */
     private static Optional<DirectoryEntry> entry(Member member, PartitionKey key) throws IOException {
         try {
             return member.segment().index().find(key.idMsb(), key.idLsb(), key.partition());
@@ -135,13 +136,16 @@ public final class CompactedSet implements CompactedSegments {
         }
     }
 
-    /** Below it a partition's batches in other than compacted segments are dead; 0 when it has no compacted ones. Blocks. */
+    /**
+     * Returns the offset below which a partition's batches outside compacted segments are dead, or 0 if it has no
+     * compacted batches. Blocks.
+     */
     public long endOffset(long idMsb, long idLsb, int partition) throws IOException {
         List<Place> places = places(idMsb, idLsb, partition);
         return places.isEmpty() ? 0 : places.get(places.size() - 1).endOffset();
     }
 
-    /** Whether an entry of a member's directory counts: not all of it lies below where newer runs of its partition end. Blocks. */
+    /** Returns whether any part of a member's directory entry has not been superseded by newer runs. Blocks. */
     public boolean counts(Member member, DirectoryEntry entry) throws IOException {
         long from = 0;
         for (Place place : places(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition())) {
@@ -153,7 +157,7 @@ public final class CompactedSet implements CompactedSegments {
         return false;
     }
 
-    /** The run that a segment belongs to; -1 when there is no such segment. */
+    /** Returns the run that a segment belongs to, or -1 if there is no such segment. */
     public int run(int ordinal) {
         for (Member member : members) {
             if (member.segment().ordinal() == ordinal) {
@@ -163,7 +167,7 @@ public final class CompactedSet implements CompactedSegments {
         return -1;
     }
 
-    /** Ordinal of the segment before another in its run, if that has a partition too; else -1. Blocks. */
+    /** Returns the ordinal of the preceding segment in the run if it holds the partition, otherwise -1. Blocks. */
     public int previous(int run, int ordinal, PartitionKey key) throws IOException {
         for (int i = members.size() - 1; i >= 0; i--) {
             Member member = members.get(i);
@@ -174,7 +178,7 @@ public final class CompactedSet implements CompactedSegments {
         return -1;
     }
 
-    /** Bytes of all segments. */
+    /** Returns the total size of the segments. */
     long sizeBytes() {
         return members.stream()
                 .mapToLong(member -> member.segment().endPosition())
@@ -184,11 +188,11 @@ public final class CompactedSet implements CompactedSegments {
     @Override
     public void verify() throws SegmentGoneException {
         if (current.isPresent() && current.get().get() != this) {
-            throw new SegmentGoneException("the partition was compacted meanwhile");
+            throw new SegmentGoneException("the partition was compacted after the view was taken");
         }
     }
 
-    /** {@inheritDoc} One that was deleted led only to what is dead. */
+    /** {@inheritDoc} A deleted segment linked only to dead data. */
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
         Segment segment = get(ordinal);

@@ -12,8 +12,8 @@ import net.openhft.posix.PosixAPI;
 import org.agrona.BufferUtil;
 
 /**
- * A read-only mapping of a segment's file, up to 2 GiB of it. Reading it spares the copy that a read makes. It is given back at a
- * known moment, as a deleted file keeps its space as long as it is mapped. Thread-safe.
+ * A read-only memory mapping of up to 2 GiB of a segment file, which avoids the copy of a read call. It is unmapped
+ * explicitly, because a deleted file keeps its disk space while it is mapped. Thread-safe.
  */
 public final class FileMapping {
     private static final int MADV_WILLNEED = 3;
@@ -33,7 +33,7 @@ public final class FileMapping {
         return position + length <= bytes.capacity();
     }
 
-    /** A range of the file, big-endian; nobody may touch it after {@link #unmap}. */
+    /** Returns a big-endian slice of the file, which must not be accessed after {@link #unmap}. */
     public ByteBuffer range(long position, int length) {
         return bytes.slice((int) position, length);
     }
@@ -41,35 +41,37 @@ public final class FileMapping {
     /**
      * Copies a range of the file.
      *
-     * @param to index in the target, whose position does not count
-     * @throws CorruptBatchException the disk does not give it
+     * @param to the index in the target, whose position is ignored
+     * @throws CorruptBatchException if the range cannot be read from disk
      */
     public void copy(long position, ByteBuffer target, int to, int length) throws CorruptBatchException {
         try {
             target.put(to, bytes, (int) position, length);
         } catch (InternalError e) {
-            // How the JVM reports that a page of a mapping cannot be had.
-            throw new CorruptBatchException("a segment cannot be read from " + position + " on: " + e);
+            // The JVM throws this when a mapped page cannot be read.
+            throw new CorruptBatchException("cannot read a segment at position " + position + ": " + e);
         }
     }
 
-    /** Whether all pages of a range are in memory. One mincore call, never a page fault. */
+    /**
+     * Returns whether all pages of a range are in the page cache. Costs one mincore call and never causes a page fault.
+     */
     boolean resident(long position, int length) {
         return bytes.slice((int) position, length).isLoaded();
     }
 
-    /** Asks the kernel to read a range into memory, and does not wait for it. */
+    /** Asks the kernel to prefetch a range, without waiting for it. */
     public void willNeed(long position, long length) {
         long from = position & -PAGE_BYTES;
         PosixAPI.posix().madvise(BufferUtil.address(bytes) + from, position + length - from, MADV_WILLNEED);
     }
 
-    /** Gives the mapping back, at once where the JVM lets us, else when the garbage collector comes by. */
+    /** Unmaps the file immediately if the JVM allows it, otherwise at garbage collection. */
     void unmap() {
         Unmapper.unmap(bytes);
     }
 
-    /** The JDK unmaps on demand through one internal method only. */
+    /** Calls the JDK's internal method for unmapping, which has no public equivalent. */
     private static final class Unmapper {
         private static final Object UNSAFE = unsafe();
 
@@ -91,7 +93,7 @@ public final class FileMapping {
                 Method clean = UNSAFE.getClass().getMethod("invokeCleaner", ByteBuffer.class);
                 clean.invoke(UNSAFE, mapped);
             } catch (NoSuchMethodException | IllegalAccessException | InvocationTargetException e) {
-                // Left to the garbage collector.
+                // The garbage collector will unmap it.
             }
         }
     }

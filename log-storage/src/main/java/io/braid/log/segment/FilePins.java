@@ -2,7 +2,7 @@ package io.braid.log.segment;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Keeps the files of a log in place while followers copy them: nothing is deleted as long as there is a pin. Thread-safe. */
+/** Prevents the deletion of a log's files while followers copy them. Thread-safe. */
 public final class FilePins {
     private final AtomicInteger pins = new AtomicInteger();
 

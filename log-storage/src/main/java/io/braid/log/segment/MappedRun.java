@@ -6,13 +6,17 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 
 /**
- * Mapped bytes of a segment's file that keep the file, and so its mapping, as long as somebody refers to them or to a slice. One
- * reference belongs to who made it.
+ * Mapped bytes of a segment file. The file and its mapping are retained as long as this buffer or any slice of it is
+ * referenced. The creator owns one reference.
  */
 public final class MappedRun extends CompositeByteBuf {
     private final SegmentFile file;
 
-    /** @param bytes of the file's mapping. The file gets a reference. */
+    /**
+     * Wraps a range of the mapping and retains the file.
+     *
+     * @param bytes a range of the file's mapping
+     */
     public MappedRun(ByteBufAllocator alloc, SegmentFile file, ByteBuffer bytes) {
         super(alloc, true, 1);
         file.retain();

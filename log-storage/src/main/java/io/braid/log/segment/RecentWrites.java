@@ -3,25 +3,25 @@ package io.braid.log.segment;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The end of a file that was written in the last seconds, and so is almost surely in memory. That a segment is still written to says nothing of
- * the rest: it may be days old, and all shards together have gigabytes of it. Times are those of {@link System#nanoTime}. Told by one thread,
- * asked by any.
+ * Tracks the part of a file that was written in the last few seconds and is therefore almost certainly in the page
+ * cache. The rest of an active segment may not be: it can be days old, and all shards together have gigabytes of active
+ * segments. Times come from {@link System#nanoTime}. Updated by one thread and read by any.
  */
 public final class RecentWrites {
-    /** What was written in this time is recent in any case. */
+    /** Writes within this time are always considered recent. */
     static final long SPAN_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** What was written before this time never is. */
+    /** Writes older than this are never considered recent. */
     static final long OLD_NS = 4 * SPAN_NS;
 
-    /** All from a position on was written at a time, or later. */
+    /** Records that everything from a position on was written at or after a time. */
     private record Mark(long position, long atNs) {}
 
-    // Null until something was written.
+    // Null until the first write.
     private volatile Mark older;
     private volatile Mark newer;
 
-    /** Something is written from a position on. */
+    /** Records a write that starts at a position. */
     public void onWrite(long position, long nowNs) {
         Mark last = newer;
         if (last == null || nowNs - last.atNs() >= SPAN_NS) {
@@ -30,7 +30,7 @@ public final class RecentWrites {
         }
     }
 
-    /** Whether all from a position on is recent. */
+    /** Returns whether everything from a position on was written recently. */
     public boolean covers(long position, long nowNs) {
         return covers(newer, position, nowNs) || covers(older, position, nowNs);
     }

@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** Turns Chronicle's file of a finished segment into a sealed segment's file. Stateless. */
+/** Converts the Chronicle file of a rolled segment into a sealed segment file. Stateless. */
 public final class SealedFiles {
     private SealedFiles() {}
 
     /**
-     * Cuts the file where its last entry ends, forces it, and moves it out of Chronicle's directory. Blocks. The caller
-     * makes sure that Chronicle no longer writes to it.
+     * Truncates the file after its last entry, fsyncs it, and moves it out of Chronicle's directory. Blocks. The caller
+     * must ensure that Chronicle no longer writes to the file.
      */
     public static void cutAndMove(LogFiles files, Segment segment) throws IOException {
         FileChannel channel = segment.file().channel();

@@ -19,66 +19,61 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One file of the log. A segment is <em>active</em> while entries are appended, <em>rolled</em> when it is complete but its
- * index is in memory only, and <em>sealed</em> once its index file is there.
+ * One file of the log. A segment is <em>active</em> while entries are appended, <em>rolled</em> when it is complete but
+ * indexed only in memory, and <em>sealed</em> once its index file exists.
  *
- * <p>The shard thread owns the mutable parts of an active segment; rolling freezes them; sealing, on a background thread,
- * only sets the index and renames the file.
+ * <p>The shard thread owns the mutable state of an active segment, and rolling freezes it. Sealing, on a background
+ * thread, only sets the index and renames the file.
  */
 public final class Segment {
     private static final long NO_CRC = -1;
 
-    /** The first one, of a merged segment. */
     private final int ordinal;
-    /** Inclusive; more than {@link #ordinal} in a merged segment. */
     private final int lastOrdinal;
 
     private final long firstLsn;
     private final SegmentFile file;
 
-    /** Exclusive. */
     private long endLsn;
-    /** Where the last entry ends in the file. */
     private long endPosition;
-    /** Wall-clock time of the first append to it, ms. */
     private long firstAppendMs;
 
-    /** Index rows of an active segment. */
+    /** The in-memory index of an unsealed segment. */
     private ActiveIndex rows;
 
-    /** A partition that was live when last looked at. */
+    /** A partition that was live at the last check. */
     private DirectoryEntry liveWitness;
 
-    /** It is being merged: nobody else may delete it. Set by the shard thread. */
+    /** Set by the shard thread. */
     private volatile boolean merging;
 
-    /** An entry in it is damaged: it stays as it is. Set by the shard thread. */
+    /** Set by the shard thread. */
     private volatile boolean damaged;
 
-    /** CRC32C of a sealed segment's file, {@link #NO_CRC} as long as nobody has asked for it. */
+    /** The CRC32C of a sealed segment's file, or {@link #NO_CRC} until it is first needed. */
     private volatile long fileCrc = NO_CRC;
 
     private volatile InMemory inMemory;
     private volatile SegmentInfo info;
     private volatile SegmentIndex index;
     private volatile IndexHealth indexHealth = IndexHealth.GOOD;
-    /** Damaged index files that lookups may still be under way in. */
+    /** Replaced corrupt indexes, kept open because lookups may still be using them. */
     private final List<SegmentIndex> oldIndexes = new ArrayList<>();
 
     private volatile boolean replaced;
     private volatile boolean deleted;
     private volatile boolean dropped;
 
-    /** What is known of the index file of a sealed segment. */
+    /** The state of a sealed segment's index file. */
     public enum IndexHealth {
         GOOD,
-        /** A lookup came upon damage; it is to be rebuilt. */
+        /** A lookup found corruption, and the index will be rebuilt. */
         DAMAGED,
-        /** It cannot be rebuilt: the segment is passed over. */
+        /** The index cannot be rebuilt, and lookups skip the segment. */
         LOST
     }
 
-    /** What a rolled segment keeps until its index file is written. */
+    /** The state that a rolled segment keeps until its index file is written. */
     public record InMemory(ActiveIndexView rows, PartitionTableSnapshot partitions) {}
 
     private Segment(int ordinal, int lastOrdinal, long firstLsn, SegmentFile file) {
@@ -89,7 +84,7 @@ public final class Segment {
         this.endLsn = firstLsn;
     }
 
-    /** A segment whose entries are, or will be, indexed in memory. */
+    /** Creates a segment that is or will be indexed in memory. */
     public static Segment unindexed(int ordinal, long firstLsn, SegmentFile file) {
         Segment segment = new Segment(ordinal, ordinal, firstLsn, file);
         segment.rows = new ActiveIndex(ordinal);
@@ -104,12 +99,12 @@ public final class Segment {
         return segment;
     }
 
-    /** Its place in the log; the first one, of a merged segment. */
+    /** Returns the segment's sequence number in the log. A merged segment returns the first ordinal that it covers. */
     public int ordinal() {
         return ordinal;
     }
 
-    /** Inclusive; more than {@link #ordinal} in a merged segment. */
+    /** Returns the last ordinal covered, inclusive. It exceeds {@link #ordinal} in a merged segment. */
     public int lastOrdinal() {
         return lastOrdinal;
     }
@@ -118,17 +113,17 @@ public final class Segment {
         return firstLsn;
     }
 
-    /** Exclusive. */
+    /** Returns the exclusive end LSN. */
     public long endLsn() {
         return endLsn;
     }
 
-    /** Where the last entry ends in the file. */
+    /** Returns the end position of the last entry in the file. */
     public long endPosition() {
         return endPosition;
     }
 
-    /** The last entry is the one before {@code lsn}, and ends at {@code position}. Shard thread. */
+    /** Sets the end LSN and end position. Must be called on the shard thread. */
     public void endsAt(long lsn, long position) {
         endLsn = lsn;
         endPosition = position;
@@ -138,12 +133,12 @@ public final class Segment {
         return file;
     }
 
-    /** Index rows of a segment that is not sealed. */
+    /** Returns the in-memory index of an unsealed segment. */
     public ActiveIndex rows() {
         return rows;
     }
 
-    /** Wall-clock time of the first append to it, ms. */
+    /** Returns the wall-clock time of the first append. */
     public long firstAppendMs() {
         return firstAppendMs;
     }
@@ -152,34 +147,34 @@ public final class Segment {
         firstAppendMs = nowMs;
     }
 
-    /** Whether it is being merged: nobody else may delete it. */
+    /** Returns whether the segment is being merged, in which case only the merge may delete it. */
     public boolean isMerging() {
         return merging;
     }
 
-    /** Shard thread. */
+    /** Sets whether the segment is being merged. Must be called on the shard thread. */
     public void merging(boolean isMerged) {
         merging = isMerged;
     }
 
-    /** Whether an entry in it is damaged: it stays as it is. */
+    /** Returns whether the segment has a corrupt entry, which excludes it from merging. */
     public boolean isDamaged() {
         return damaged;
     }
 
-    /** Shard thread. */
+    /** Marks the segment as corrupt. Must be called on the shard thread. */
     public void onDamaged() {
         damaged = true;
     }
 
-    /** Whether what a segment holds of a partition can still be read. */
+    /** Tests whether a partition's batches in a segment are still readable. */
     public interface LiveTest {
         boolean isLive(DirectoryEntry entry) throws IOException;
     }
 
     /**
-     * Whether anything in a sealed segment is live. Looks first at what was live the last time. Blocks; used by one background thread at
-     * a time.
+     * Returns whether a sealed segment has any live data. Checks the last known live partition first. Blocks; used by
+     * one background thread at a time.
      */
     public boolean holdsLive(LiveTest test) throws IOException {
         if (liveWitness != null && test.isLive(liveWitness)) {
@@ -193,12 +188,12 @@ public final class Segment {
         return liveWitness != null;
     }
 
-    /** Freezes the segment; {@code partitions} is of the moment before the next one gets its first batch. */
+    /** Freezes the segment. {@code partitions} must be taken before the first append to the next segment. */
     public void roll(PartitionTableSnapshot partitions) {
         inMemory = new InMemory(rows.view(), partitions);
     }
 
-    /** Marks the index file as written; readers that hold a view of the rows keep it. */
+    /** Marks the index file as written. Existing views of the in-memory index remain valid. */
     public void seal(SegmentInfo written) {
         info = written;
         inMemory = null;
@@ -209,32 +204,35 @@ public final class Segment {
         return info != null;
     }
 
-    /** What the index of a sealed segment says; null when it is not sealed. */
+    /** Returns the metadata from the index file, or null if the segment is not sealed. */
     public SegmentInfo info() {
         return info;
     }
 
-    /** Whether it holds no entries any more but their batches, sorted. */
+    /** Returns whether the segment holds sorted batches instead of entries. */
     public boolean isSorted() {
         return info != null && info.rewrite() > 0;
     }
 
-    /** Whether compaction has made it: it stands for partitions, not for a part of the log. */
+    /**
+     * Returns whether the segment was written by compaction. Such a segment covers partitions instead of a range of the
+     * log.
+     */
     public boolean isCompacted() {
         return ordinal >= SegmentManifest.FIRST_COMPACTED;
     }
 
-    /** Rows of a rolled segment; null when it is active or sealed. */
+    /** Returns the in-memory state of a rolled segment, or null if the segment is active or sealed. */
     public InMemory inMemory() {
         return inMemory;
     }
 
-    /** Whether what lies from a position on may have to come from the disk. Any thread. */
+    /** Returns whether the data starting at a position may be absent from the page cache. Any thread. */
     public boolean mayBeCold(long position) {
         return isSealed() || !file.recent().covers(position, System.nanoTime());
     }
 
-    /** The index file of a sealed segment, opened at first use. Any thread; blocks. */
+    /** Returns the index of a sealed segment, opening it on first use. Any thread; blocks. */
     public SegmentIndex index() throws IOException {
         SegmentIndex open = index;
         return open != null ? open : openIndex();
@@ -266,7 +264,7 @@ public final class Segment {
         return indexHealth;
     }
 
-    /** The index file was written anew: later lookups go there. */
+    /** Switches later lookups to the rebuilt index file. */
     public synchronized void onIndexRebuilt() {
         if (index != null) {
             oldIndexes.add(index);
@@ -275,7 +273,7 @@ public final class Segment {
         indexHealth = IndexHealth.GOOD;
     }
 
-    /** The index file cannot be written anew. */
+    /** Marks the index as impossible to rebuild. */
     public void onIndexLost() {
         indexHealth = IndexHealth.LOST;
     }
@@ -297,14 +295,14 @@ public final class Segment {
         fileCrc = Integer.toUnsignedLong(crc32c);
     }
 
-    /** Lets go of the files; readers that have retained them go on. */
+    /** Releases the files. Readers that have retained them can continue. */
     public synchronized void close() throws IOException {
         if (!dropped) {
             dropped = true;
             file.release();
             if (index != null) {
                 SegmentIndex closed = index;
-                index = null; // who asks from now on hears that the segment is gone
+                index = null; // later callers get a SegmentGoneException
                 closed.close();
             }
             for (SegmentIndex old : oldIndexes) {
@@ -313,13 +311,19 @@ public final class Segment {
         }
     }
 
-    /** As {@link #close}: another segment has taken its place, and readers without a file have to look again. */
+    /**
+     * Like {@link #close}, for a segment that has been replaced. Readers that have not retained the file must repeat
+     * their lookup.
+     */
     public void closeReplaced() throws IOException {
         replaced = true;
         close();
     }
 
-    /** Whether the file is gone, and nothing in it was live. The list of segments hears of it a little later. */
+    /**
+     * Returns whether the segment was deleted because it had no live data. It is removed from the segment list slightly
+     * later.
+     */
     boolean isDeleted() {
         return deleted;
     }
@@ -329,8 +333,8 @@ public final class Segment {
     }
 
     /**
-     * Unlinks both files: the index first, as a segment without index is indexed anew and deleted again, while an index without
-     * segment says that the segment was lost.
+     * Deletes both files. The index is deleted first: after a crash, a segment without an index is reindexed and
+     * deleted again, whereas an index without a segment indicates data loss.
      */
     public void delete() throws IOException {
         deleted = true;

@@ -13,13 +13,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The file of a segment for readers: opened at first use, closed when the log has dropped it and the last reader has
- * released it, so that answers in flight survive its deletion. Thread-safe.
+ * A reference-counted segment file. It is opened on first use and closed when the log has dropped it and the last
+ * reader has released it, so that responses in flight survive its deletion. Thread-safe.
  */
 public final class SegmentFile implements FileSource {
     private static final int PIECE_BYTES = 256 << 10;
 
-    /** A direct buffer that is let go of keeps its memory until the next collection, of which a node that only sends has few. */
+    /**
+     * Reused per thread, because a discarded direct buffer holds its memory until the next garbage collection, which is
+     * rare on a node that only serves reads.
+     */
     private static final ThreadLocal<ByteBuffer> PIECES =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PIECE_BYTES));
 
@@ -28,7 +31,7 @@ public final class SegmentFile implements FileSource {
     private volatile Path path;
     private volatile FileChannel channel;
     private volatile FileMapping mapping;
-    /** What of the file was checked since it was opened; null as long as this process has written all of it. */
+    /** The batches verified since the file was opened, or null as long as all data comes from this process's writes. */
     private volatile CheckedBatches checked;
 
     private final boolean missing;
@@ -40,36 +43,39 @@ public final class SegmentFile implements FileSource {
         this.missing = missing;
     }
 
-    /** A file that Chronicle writes to; its channel can write as well. */
+    /** Returns a file that Chronicle writes to. Its channel is writable. */
     public static SegmentFile active(Path path) {
         return new SegmentFile(path, true, false);
     }
 
-    /** A file that was there when the log was opened: what is read of it is checked once. */
+    /** Returns a sealed file. Each batch is verified on its first read. */
     public static SegmentFile sealed(Path path) {
         SegmentFile file = new SegmentFile(path, false, false);
         file.distrust();
         return file;
     }
 
-    /** A file that has gone, other than by deletion of its segment: every read of it says so. */
+    /** Returns a placeholder for a file that is missing although its segment was not deleted. Every read fails. */
     public static SegmentFile missing(Path path) {
         return new SegmentFile(path, false, true);
     }
 
-    /** Whether the file has gone, other than by deletion of its segment. */
+    /** Returns whether the file is missing although its segment was not deleted. */
     public boolean isMissing() {
         return missing;
     }
 
-    /** From now on what is read is checked once: bytes have come, or may have come, from the disk. */
+    /** Starts verifying each batch on its first read, because data may now come from disk. */
     public void distrust() {
         if (checked == null) {
             checked = new CheckedBatches();
         }
     }
 
-    /** Which batches were checked; null when none needs to be, as this process has written them and they are in memory. */
+    /**
+     * Returns the verified batches, or null if none needs verification because this process wrote them and they are
+     * still in memory.
+     */
     public CheckedBatches checked() {
         return checked;
     }
@@ -78,13 +84,13 @@ public final class SegmentFile implements FileSource {
         return path;
     }
 
-    /** Renames the file; open channels go on. */
+    /** Renames the file. Open channels remain valid. */
     synchronized void move(Path target) throws IOException {
         Files.move(path, target);
         path = target;
     }
 
-    /** The open channel. Opens it again when a thread was interrupted in the middle of reading, which closes it. */
+    /** Returns the open channel, reopening it if the interruption of a reading thread has closed it. */
     @Override
     public FileChannel channel() {
         FileChannel open = channel;
@@ -105,7 +111,7 @@ public final class SegmentFile implements FileSource {
         }
     }
 
-    /** Takes a reference unless the segment was dropped. */
+    /** Acquires a reference. Returns false if the file has been closed. */
     public synchronized boolean tryRetain() {
         if (references == 0) {
             return false;
@@ -145,7 +151,7 @@ public final class SegmentFile implements FileSource {
         }
     }
 
-    /** Fills {@code target} from {@code position}. Blocks when the pages are not in memory. */
+    /** Fills {@code target} from {@code position}. Blocks if the pages are not in memory. */
     public void readFully(ByteBuffer target, long position) throws IOException {
         FileChannel from = checkedChannel();
         long at = position;
@@ -159,32 +165,39 @@ public final class SegmentFile implements FileSource {
         }
     }
 
-    /** Reads a range into the page cache, in small pieces. Blocks. */
+    /** Loads a range into the page cache in small chunks. Blocks. */
     public void load(long position, long length) throws IOException {
         for (long done = 0; done < length; ) {
             done += readPiece(position + done, length - done).limit();
         }
     }
 
-    /** Reads the beginning of a range, 256 KiB at most, into a buffer that is good until this thread calls again. Blocks. */
+    /**
+     * Reads up to 256 KiB from the start of a range into a buffer that is valid until this thread's next call. Blocks.
+     */
     public ByteBuffer readPiece(long position, long length) throws IOException {
         ByteBuffer piece = PIECES.get().clear().limit((int) Math.min(PIECE_BYTES, length));
         readFully(piece, position);
         return piece.flip();
     }
 
-    /** What this process has written lately. */
+    /** Returns the tracker of this process's recent writes. */
     public RecentWrites recent() {
         return recent;
     }
 
-    /** Whether all pages of a range are in memory. One mincore call, never a page fault. The caller holds a reference. */
+    /**
+     * Returns whether all pages of a range are in the page cache. Costs one mincore call and never causes a page fault.
+     * The caller holds a reference.
+     */
     public boolean resident(long position, int length) throws IOException {
         FileMapping mapped = mapping();
         return mapped.covers(position, length) && mapped.resident(position, length);
     }
 
-    /** The file in memory. The caller holds a reference as long as it uses the mapping or ranges of it. */
+    /**
+     * Returns the file's memory mapping. The caller must hold a reference while it uses the mapping or any range of it.
+     */
     public FileMapping mapping() throws IOException {
         FileMapping mapped = mapping;
         return mapped != null ? mapped : map();

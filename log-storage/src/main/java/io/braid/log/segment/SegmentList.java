@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The segments of a log in order, as they were at one moment. Walks along links need that, as a merge gives ordinals
- * to another segment. Immutable; any thread.
+ * A snapshot of a log's segments in order. Following links requires a snapshot, because a merge reassigns ordinals to
+ * another segment. Immutable and thread-safe.
  */
 public final class SegmentList implements SegmentIndexes {
     private final List<Segment> segments;
@@ -24,13 +24,16 @@ public final class SegmentList implements SegmentIndexes {
         this.compacted = compacted;
     }
 
-    /** The compacted segments, whose ordinals are above all others. */
+    /** Returns the compacted segments, whose ordinals are above all others. */
     @Override
     public CompactedSet compacted() {
         return compacted;
     }
 
-    /** The same, for a reader that changes the compacted segments itself: its lookups do not fail for that. */
+    /**
+     * Returns a copy whose lookups do not fail when the compacted segments change, for a reader that changes them
+     * itself.
+     */
     public SegmentList standing() {
         return new SegmentList(segments, compacted.standing(), lost);
     }
@@ -39,7 +42,7 @@ public final class SegmentList implements SegmentIndexes {
         return segments;
     }
 
-    /** The segment that is, or stands for, the one with an ordinal; null when it was deleted. */
+    /** Returns the segment that covers an ordinal, or null if it was deleted. */
     public Segment get(int ordinal) {
         if (ordinal >= SegmentManifest.FIRST_COMPACTED) {
             return compacted.get(ordinal);
@@ -60,7 +63,10 @@ public final class SegmentList implements SegmentIndexes {
         return null;
     }
 
-    /** The newest segment that is, or was merged into, a sorted one; -1 when there is none. It and all older ones are sealed. */
+    /**
+     * Returns the highest ordinal covered by a sorted segment, or -1 if there is none. All segments up to it are
+     * sealed.
+     */
     public int lastSorted() {
         for (int i = segments.size() - 1; i >= 0; i--) {
             if (segments.get(i).isSorted()) {
@@ -73,7 +79,8 @@ public final class SegmentList implements SegmentIndexes {
     /**
      * {@inheritDoc}
      *
-     * @throws SegmentGoneException another one stands for it by now, so take the list anew; or the log was closed
+     * @throws SegmentGoneException if the segment has been replaced, which requires a new list, or the log was
+     *     closed
      */
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
@@ -109,7 +116,7 @@ public final class SegmentList implements SegmentIndexes {
         return -1;
     }
 
-    /** Those of them that lie before an ordinal. */
+    /** Returns the indexes of the segments before an ordinal. */
     public SegmentIndexes before(int ordinal) {
         return new SegmentIndexes() {
             @Override

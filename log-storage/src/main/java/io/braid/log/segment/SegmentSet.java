@@ -10,28 +10,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The segments of a log in order. Changed by the shard thread only; readable from any thread. */
+/** The segments of a log in order. Only the shard thread changes it; any thread may read it. */
 public final class SegmentSet implements SegmentIndexes {
     private volatile SegmentList segments =
             new SegmentList(List.of(), new CompactedSet(Optional.of(this::compacted), List.of()), List.of());
     private volatile List<SegmentManifest.Lost> lost = List.of();
     private final AtomicInteger truncations = new AtomicInteger();
-    /** Lowest LSN from which all entries to the end of the last segment can be read. Shard thread. */
+    /** The lowest LSN from which all entries up to the end of the last segment are readable. Shard thread only. */
     private long startLsn;
 
-    /** All segments, in log order; an immutable copy. */
+    /** Returns an immutable list of the segments in log order. */
     public List<Segment> all() {
         return segments.all();
     }
 
-    /** All segments, the compacted ones last. */
+    /** Returns all segments, followed by the compacted segments. */
     public List<Segment> withCompacted() {
         List<Segment> both = new ArrayList<>(all());
         compacted().members().forEach(member -> both.add(member.segment()));
         return both;
     }
 
-    /** As they are now. */
+    /** Returns a snapshot of the segments. */
     public SegmentList list() {
         return segments;
     }
@@ -51,7 +51,7 @@ public final class SegmentSet implements SegmentIndexes {
         }
     }
 
-    /** Puts a merged segment in the place of those that it was made from. */
+    /** Replaces the inputs of a merge with its output. */
     public void replace(List<Segment> old, Segment made) {
         List<Segment> next = new ArrayList<>(all());
         int at = next.indexOf(old.get(0));
@@ -77,7 +77,7 @@ public final class SegmentSet implements SegmentIndexes {
         segments = new SegmentList(next, segments.compacted(), lost);
     }
 
-    /** The compacted segments, which have no place in the order of the others. */
+    /** Returns the compacted segments, which are not part of the log order. */
     @Override
     public CompactedSet compacted() {
         return segments.compacted();
@@ -88,8 +88,9 @@ public final class SegmentSet implements SegmentIndexes {
     }
 
     /**
-     * Lowest LSN from which all entries below {@code nextLsn}, where the log ends, can be read one after the other: what was
-     * merged lies below, and so does what is missing at the end, for the newest segment may have been deleted. Shard thread.
+     * Returns the lowest LSN from which all entries up to the log's {@code nextLsn} can be read in sequence. It is
+     * above all merged segments, and equals {@code nextLsn} if the newest segment has been deleted. Must be called on
+     * the shard thread.
      */
     public long startLsn(long nextLsn) {
         List<Segment> all = all();
@@ -97,7 +98,7 @@ public final class SegmentSet implements SegmentIndexes {
         return reachesEnd ? startLsn : nextLsn;
     }
 
-    /** Bytes of all segments, the compacted ones included. */
+    /** Returns the total size of the segments, including compacted segments. */
     public long sizeBytes() {
         long bytes = 0;
         for (Segment segment : all()) {
@@ -106,7 +107,7 @@ public final class SegmentSet implements SegmentIndexes {
         return bytes + compacted().sizeBytes();
     }
 
-    /** Lets go of the files. Shard thread. */
+    /** Releases the files. Must be called on the shard thread. */
     public void close() throws IOException {
         for (Segment segment : all()) {
             segment.close();
@@ -116,17 +117,17 @@ public final class SegmentSet implements SegmentIndexes {
         }
     }
 
-    /** Says that entries have become void while their segment stays: what was read before does not count any more. */
+    /** Records that entries were truncated from a segment that still exists, which invalidates earlier reads. */
     public void onTruncated() {
         truncations.incrementAndGet();
     }
 
-    /** Changes when entries become void. */
+    /** Returns a counter that changes with every truncation. */
     public int truncations() {
         return truncations.get();
     }
 
-    /** The segment that is, or stands for, the one with an ordinal; null when it was deleted. */
+    /** Returns the segment that covers an ordinal, or null if it was deleted. */
     Segment get(int ordinal) {
         return segments.get(ordinal);
     }
@@ -141,7 +142,7 @@ public final class SegmentSet implements SegmentIndexes {
         return segments.behindLost(segment, key);
     }
 
-    /** Says of which segments batches are missing. */
+    /** Sets the ranges of segments that have lost batches. */
     public void lost(List<SegmentManifest.Lost> ranges) {
         lost = ranges;
         segments = new SegmentList(all(), compacted(), ranges);

@@ -1,6 +1,6 @@
 /**
- * Segments: the files that hold a log's entries. Read {@link io.braid.log.segment.Segment} first, then {@link io.braid.log.segment.SegmentSet},
- * which is those of a log in order, and {@link io.braid.log.segment.CompactedSet}, which is those beside them that compaction made. For the log
- * only.
+ * Segments, the files that hold a log's entries. Read {@link io.braid.log.segment.Segment} first, then
+ * {@link io.braid.log.segment.SegmentSet} (a log's segments in order) and {@link io.braid.log.segment.CompactedSet}
+ * (the additional segments written by compaction). Internal to this module.
  */
 package io.braid.log.segment;

@@ -2,14 +2,21 @@ package io.braid.log.sorted;
 
 import java.io.IOException;
 
-/** What was to be copied is damaged: the segment stays as it is, so that nothing of it is lost that others may repair. */
+/**
+ * Thrown when a merge input is corrupt. The segment is left unchanged, so that no data is lost that another replica
+ * could repair.
+ */
 public final class DamagedSegmentException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final int segment;
     private final long position;
 
-    /** @param segment first ordinal of the source */
+    /**
+     * Creates the exception.
+     *
+     * @param segment the first ordinal of the input segment
+     */
     public DamagedSegmentException(int segment, long position, String reason) {
         super("segment " + segment + " at " + position + ": " + reason);
         this.segment = segment;

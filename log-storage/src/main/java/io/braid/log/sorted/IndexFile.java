@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Where a sealed segment has its index: in a file beside it, or, if it is sorted, at its own end. There may be a file beside a sorted one too: that was
- * made when the other was damaged, and counts. Stateless; blocks.
+ * Locates a sealed segment's index, which is a separate file or, for a sorted segment, embedded at the end. A sorted
+ * segment gets a separate index file if its embedded index is corrupt, and that file takes precedence. Stateless;
+ * blocks.
  */
 public final class IndexFile {
     private IndexFile() {}
@@ -21,10 +22,10 @@ public final class IndexFile {
     /**
      * Opens the index of a segment.
      *
-     * @param segment the segment's file
-     * @param onDamage told, on the thread that reads, whenever contents cannot be used
-     * @throws NoSuchFileException there is none
-     * @throws CorruptIndexException it has to be made anew
+     * @param segment the segment file
+     * @param onDamage runs on the reading thread whenever invalid contents are found
+     * @throws NoSuchFileException if there is no index
+     * @throws CorruptIndexException if the index must be rebuilt
      */
     public static SegmentIndex open(Path segment, Runnable onDamage) throws IOException {
         Path beside = LogFiles.index(segment);
@@ -42,12 +43,12 @@ public final class IndexFile {
         }
         if (index == null) {
             onDamage.run();
-            throw new CorruptIndexException(segment + " has no good footer");
+            throw new CorruptIndexException(segment + " has no valid footer");
         }
         return SegmentIndex.open(segment, channel, index[0], index[1], onDamage);
     }
 
-    /** Position and length; null when the footer is damaged. */
+    /** Returns the position and length of the embedded index, or null if the footer is corrupt. */
     private static long[] find(FileChannel channel) throws IOException {
         long at = channel.size() - SortedFormat.FOOTER_BYTES;
         ByteBuffer footer = ByteBuffer.allocate(SortedFormat.FOOTER_BYTES);
@@ -58,7 +59,7 @@ public final class IndexFile {
         return index != null && index[0] >= 0 && index[1] >= 0 && index[0] + index[1] == at ? index : null;
     }
 
-    /** Whether there is one, good or not. */
+    /** Returns whether the segment has an index, valid or not. */
     public static boolean exists(Path segment) {
         return Files.exists(LogFiles.index(segment)) || (LogFiles.isSorted(segment) && Files.exists(segment));
     }

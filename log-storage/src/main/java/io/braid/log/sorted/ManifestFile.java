@@ -15,8 +15,8 @@ public final class ManifestFile {
     private ManifestFile() {}
 
     /**
-     * What the file says, with the compacted segments that a release before this format left; {@link SegmentManifest#EMPTY} when there is neither. Empty
-     * when it is damaged.
+     * Reads the manifest and adds any compacted segments left by an older release. Returns
+     * {@link SegmentManifest#EMPTY} if there are neither, and an empty optional if the file is corrupt.
      */
     public static Optional<SegmentManifest> read(LogFiles files) throws IOException {
         Path path = files.manifest();

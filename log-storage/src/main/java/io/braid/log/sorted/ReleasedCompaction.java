@@ -19,22 +19,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Compacted segments as release 83ae5b0 wrote them: {@code compacted-RRRRRRRRRR-OOOOOOOOOO.log} holds entries as a segment does, each in a frame of its
- * own, of LSN 0, sorted by partition, then offset; R is the number of the first file of its run, O its own, from 0. An index lies beside. All files
- * count that are there; the text file {@code compacted} names them, one a line, as evidence of those that were lost. They are named by the
- * {@link SegmentManifest} from the first opening on, and go when their partitions are compacted again. Stateless; blocks.
+ * Reads compacted segments in the format of release 83ae5b0. {@code compacted-RRRRRRRRRR-OOOOOOOOOO.log} holds entries
+ * like a normal segment, each in a separate frame and with LSN 0, sorted by partition and offset. R is the number of
+ * the first file of its run and O its own number, starting at 0. The index is a separate file.
+ *
+ * <p>Every such file that exists is valid. The text file {@code compacted} lists them, one per line, so that lost files
+ * can be detected. They are added to the {@link SegmentManifest} when the log is first opened, and deleted when their
+ * partitions are compacted again. Stateless; blocks.
  */
 public final class ReleasedCompaction {
     private static final Pattern NAME = Pattern.compile("compacted-(\\d{10})-(\\d{10})\\.log");
 
     private ReleasedCompaction() {}
 
-    /** Whether a file is such a segment. */
+    /** Returns whether the file is a compacted segment in this format. */
     public static boolean is(Path file) {
         return NAME.matcher(file.getFileName().toString()).matches();
     }
 
-    /** Adds the segments that there are, or should be. */
+    /** Adds the segments that exist or are listed to a manifest. */
     public static SegmentManifest addTo(SegmentManifest manifest, LogFiles files) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path path : DurableFiles.list(files.directory())) {
@@ -59,7 +62,7 @@ public final class ReleasedCompaction {
         return found.isEmpty() ? manifest : manifest.with(found);
     }
 
-    /** Walks a file as {@link SortedFile#forEach} does a sorted one. */
+    /** Visits a file's contents like {@link SortedFile#forEach}. */
     public static void forEach(Path file, int logTag, SortedFile.Visitor visitor) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             EntryScanner scanner = new EntryScanner(channel, logTag);
@@ -93,7 +96,7 @@ public final class ReleasedCompaction {
         long at = scanner.position();
         boolean more = scanner.search(EntryScanner.ANY_LSN);
         if (more || step == EntryScanner.Step.INVALID) {
-            visitor.onDamage(at, "no good entry");
+            visitor.onDamage(at, "no valid entry");
         }
         return more;
     }

@@ -13,38 +13,40 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * The sorted segments that count: the file {@code manifest} of a shard's log. Immutable. It is text, written whole under a temporary name,
- * forced and renamed; the rename is the moment when a sorted segment takes the place of what it was made from. A log without one has no
- * sorted segments.
+ * The list of valid sorted segments, stored in the text file {@code manifest} of a shard's log. Immutable. The file is
+ * written under a temporary name, fsynced and renamed; the rename is the point at which a sorted segment replaces its
+ * inputs. A log without a manifest has no sorted segments.
  *
  * <pre>
  * version=2
- * next=9                                                   number of the next sorted segment
- * gone=2410                                                entries below that are missing at the end of the log were deleted; 0 none
+ * next=9                number of the next sorted segment
+ * gone=2410             missing entries below this LSN at the end of the log were deleted; 0 if none
  * sorted=7 0 3 5 1200 2410 53211044 sorted-0000000007.log
  * sorted=8 1073741832 1073741832 1073741832 1300 2300 911360 sorted-0000000008.log
- * lost=9 9                                                 first and last ordinal of segments of which batches are missing
- * crc=0a1b2c3d                                             CRC32C of the bytes before this line, 8 hex digits
+ * lost=9 9              first and last ordinal of segments that have lost batches
+ * crc=0a1b2c3d          CRC32C of the bytes before this line, as 8 hex digits
  * </pre>
  *
- * Each sorted segment has its number, run, first and last ordinal, first and end LSN, where its batches end in the file, and the file's name. One with
- * run 0 has taken the place of all segments whose ordinals it has. The others are compacted: they stand for their partitions from the log starts on up
- * to the last offset in them ({@link io.braid.log.segment.CompactedSet}), and have an ordinal of their own, 2^30 and the number; the run is the ordinal
- * of the first one that the same pass made.
+ * <p>A {@code sorted} line holds the segment's number, run, first and last ordinal, first and end LSN, the end position
+ * of its batches, and its file name. A segment with run 0 replaces all segments in its ordinal range. The others are
+ * compacted: they replace their partitions from the log start offset up to their last offset
+ * ({@link io.braid.log.segment.CompactedSet}). A compacted segment's ordinal is 2^30 plus its number, and its run is
+ * the ordinal of the first segment written by the same pass.
  *
- * <p>Lines end with a line feed; segments come in the order of their ordinals, which do not overlap; a reader skips keys that it does not know.
- * A sorted file that the manifest does not name was not finished, or has been replaced, and is removed; so is every other segment whose ordinals lie
- * within those of a named one. A named file that is missing is lost data. Where the manifest cannot be read, it is made anew from the files' headers:
- * the highest number first, unless its ordinals overlap with those of one that counts.
+ * <p>Lines end with a line feed. Segments are listed by ordinal, and their ranges do not overlap. Readers skip unknown
+ * keys. A sorted file that is not listed is unfinished or replaced and is deleted, as is any other segment whose
+ * ordinals are within a listed range. A listed file that is missing means data loss. An unreadable manifest is rebuilt
+ * from the file headers, highest number first, skipping files whose ordinals overlap those already accepted.
  *
- * <p>Release 83ae5b0 wrote version 1: {@code segment=3 5 1200 2410 7 53211044} with ordinals, LSNs, number and bytes; compacted segments were not in it
- * ({@link ReleasedCompaction}). A manifest without segments is still written so, for that release to read.
+ * <p>Release 83ae5b0 wrote version 1, with lines such as {@code segment=3 5 1200 2410 7 53211044} (ordinals, LSNs,
+ * number and bytes) and without compacted segments ({@link ReleasedCompaction}). A manifest without segments is still
+ * written as version 1, so that this release can read it.
  */
 public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, List<Lost> lost) {
-    /** Of a log without sorted segments. */
+    /** The manifest of a log without sorted segments. */
     public static final SegmentManifest EMPTY = new SegmentManifest(1, 0, List.of());
 
-    /** Ordinals from here on are of compacted segments. */
+    /** The first ordinal used for compacted segments. */
     public static final int FIRST_COMPACTED = 1 << 30;
 
     private static final String VERSION = "version=";
@@ -55,7 +57,10 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     private static final String RELEASED = "segment=";
     private static final String LOST = "lost=";
 
-    /** Ordinals of segments of which batches are missing: what links lead there may go on in older ones. {@code last} is inclusive. */
+    /**
+     * An inclusive range of segments that have lost batches. A chain that links into this range may continue in older
+     * segments.
+     */
     public record Lost(int first, int last) {
         public boolean covers(int ordinal) {
             return ordinal >= first && ordinal <= last;
@@ -65,14 +70,14 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     /**
      * A sorted segment.
      *
-     * @param number unique in its log
-     * @param run of a compacted segment the ordinal of the first one of its run, else 0
-     * @param firstOrdinal of the segments it stands for; its own, of a compacted one
-     * @param lastOrdinal inclusive
-     * @param firstLsn of their entries
-     * @param endLsn exclusive
-     * @param bytes where its batches end in the file
-     * @param file name
+     * @param number a number that is unique within the log
+     * @param run the ordinal of the first segment of a compacted segment's run, otherwise 0
+     * @param firstOrdinal the first ordinal that it replaces, or a compacted segment's own ordinal
+     * @param lastOrdinal the last ordinal, inclusive
+     * @param firstLsn the first LSN of the replaced segments
+     * @param endLsn the exclusive end LSN
+     * @param bytes the end position of its batches in the file
+     * @param file the file name
      */
     public record Sorted(
             int number,
@@ -96,7 +101,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
             }
         }
 
-        /** One that was just made or found. */
+        /** Describes a segment from its index metadata. */
         public static Sorted of(SegmentInfo info, int run, String file) {
             return new Sorted(
                     info.rewrite(),
@@ -109,7 +114,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
                     file);
         }
 
-        /** What its index says, but for the time of sealing. */
+        /** Returns the index metadata. The manifest does not store the time of sealing. */
         public SegmentInfo info(long sealedMs) {
             return new SegmentInfo(firstOrdinal, lastOrdinal, firstLsn, endLsn, bytes, sealedMs, number);
         }
@@ -118,7 +123,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
             return run != 0;
         }
 
-        /** Whether it stands for the segment with an ordinal. */
+        /** Returns whether this segment covers an ordinal. */
         public boolean covers(int ordinal) {
             return ordinal >= firstOrdinal && ordinal <= lastOrdinal;
         }
@@ -136,36 +141,39 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
         lost = List.copyOf(lost);
     }
 
-    /** As long as nothing was lost. */
+    /** Creates a manifest without lost segments. */
     public SegmentManifest(long next, long goneLsn, List<Sorted> segments) {
         this(next, goneLsn, segments, List.of());
     }
 
-    /** As one in which batches of segments are missing. */
+    /** Returns a copy with additional ranges of segments that have lost batches. */
     public SegmentManifest losing(Collection<Lost> more) {
         Set<Lost> all = new LinkedHashSet<>(lost);
         all.addAll(more);
         return new SegmentManifest(next, goneLsn, segments, List.copyOf(all));
     }
 
-    /** The sorted segment that stands for an ordinal. */
+    /** Returns the sorted segment that covers an ordinal. */
     public Optional<Sorted> covering(int ordinal) {
         return segments.stream().filter(segment -> segment.covers(ordinal)).findFirst();
     }
 
-    /** Whether the manifest names a file. */
+    /** Returns whether the manifest lists a file. */
     public boolean names(String file) {
         return segments.stream().anyMatch(segment -> segment.file().equals(file));
     }
 
-    /** Whether the file of a sealed segment counts: the manifest names it, or no sorted one has taken its place. */
+    /**
+     * Returns whether a sealed segment file is valid: either the manifest lists it, or no sorted segment has replaced
+     * it.
+     */
     public boolean counts(LogFiles.Sealed file) {
         return file.isRewritten()
                 ? names(file.path().getFileName().toString())
                 : covering(file.segment()).isEmpty();
     }
 
-    /** With new segments, each in the place of all that it covers. */
+    /** Returns a copy with new segments, each replacing all segments that it covers. */
     public SegmentManifest with(Collection<Sorted> made) {
         List<Sorted> left = new ArrayList<>(segments);
         long after = next;
@@ -177,19 +185,19 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
         return new SegmentManifest(after, goneLsn, left, lost);
     }
 
-    /** Without the segments that begin at these ordinals. */
+    /** Returns a copy without the segments that start at these ordinals. */
     public SegmentManifest without(Collection<Integer> firstOrdinals) {
         List<Sorted> left = new ArrayList<>(segments);
         left.removeIf(old -> firstOrdinals.contains(old.firstOrdinal()));
         return new SegmentManifest(next, goneLsn, left, lost);
     }
 
-    /** As one in which all segments up to an LSN may be missing, the newest included. */
+    /** Returns a copy that allows all segments up to an LSN, including the newest, to be missing. */
     public SegmentManifest gone(long lsn) {
         return new SegmentManifest(next, Math.max(goneLsn, lsn), segments, lost);
     }
 
-    /** The file's text. */
+    /** Returns the file contents. */
     public String text() {
         StringBuilder text = new StringBuilder(VERSION)
                 .append(segments.isEmpty() && lost.isEmpty() ? 1 : 2)
@@ -223,12 +231,12 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
         return listed + CRC + crc(listed) + '\n';
     }
 
-    /** Whether a release wrote the text that did not name compacted segments. */
+    /** Returns whether the text has version 1, which does not list compacted segments. */
     static boolean isFirstVersion(String text) {
         return text.startsWith(VERSION + "1\n");
     }
 
-    /** Reads the file's text; empty when it is damaged or of another version. */
+    /** Parses the file contents. Returns empty if they are corrupt or have an unknown version. */
     public static Optional<SegmentManifest> parse(String text) {
         int crcAt = text.lastIndexOf(CRC);
         if (crcAt < 0

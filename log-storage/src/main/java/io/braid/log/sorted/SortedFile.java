@@ -15,30 +15,30 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Reads the file of a sorted segment without its index: to make that anew, to replay it, to check it, to merge it with others. Owned by one thread;
- * blocks.
+ * Reads a sorted segment file without its index, in order to rebuild the index or to replay, verify or merge the
+ * segment. Owned by one thread; blocks.
  */
 public final class SortedFile implements AutoCloseable {
-    /** What is found in a file, in its order. Buffers are good until the call returns. */
+    /** Receives the contents of a file in order. Buffers are valid only during the call. */
     public interface Visitor {
-        /** An entry that is no batch: its header of 64 bytes, whose CRC the visitor checks. */
+        /** Receives the 64-byte header of a non-batch entry. The visitor must verify its CRC. */
         default void onControl(ByteBuffer entry) throws IOException {}
 
         /**
-         * The batches that follow are a partition's.
+         * Starts the batches of a partition.
          *
-         * @param previousSegment ordinal of the segment that holds the partition before this one, -1 none
+         * @param previousSegment the ordinal of the partition's previous segment, or -1
          */
         default void onPartition(long idMsb, long idLsb, int partition, int previousSegment) throws IOException {}
 
         /**
-         * A good batch of that partition, at {@code position} of the file.
+         * Receives a valid batch of the current partition at {@code position} in the file.
          *
-         * @param lsn of its entry, -1 when it is not known
+         * @param lsn the LSN of its entry, or -1 if unknown
          */
         default void onBatch(long lsn, ByteBuffer batch, long position) throws IOException {}
 
-        /** What stands at {@code position} is not what was written; the walk goes on behind it as well as it can. */
+        /** Reports corruption at {@code position}. The scan resumes after it if possible. */
         default void onDamage(long position, String reason) throws IOException {}
     }
 
@@ -71,7 +71,7 @@ public final class SortedFile implements AutoCloseable {
         }
     }
 
-    /** The tag of the log that a file belongs to; empty when its header is damaged. */
+    /** Returns the log tag in a file's header, or empty if the header is corrupt. */
     public static OptionalInt logTag(Path path) throws IOException {
         try (SortedFile file = open(path, 0)) {
             return file.size < SortedFormat.HEADER_BYTES
@@ -80,17 +80,20 @@ public final class SortedFile implements AutoCloseable {
         }
     }
 
-    /** What the file's header says, with the end of the last whole section as the end position; empty when it is damaged or another log's. */
+    /**
+     * Returns the header's metadata, with the end of the last intact section as the end position. Returns empty if the
+     * header is corrupt or belongs to another log.
+     */
     public Optional<SegmentInfo> info() throws IOException {
         return header.isPresent() ? Optional.of(header.get().info().endingAt(end())) : Optional.empty();
     }
 
-    /** Of a compacted segment the ordinal of the first one of its run, else 0. */
+    /** Returns the ordinal of the first segment of a compacted segment's run, otherwise 0. */
     public int run() {
         return header.map(SortedFormat.Header::run).orElse(0);
     }
 
-    /** Where the header is damaged the name tells. */
+    /** Falls back to the file name if the header is corrupt. */
     private short version() {
         return header.map(SortedFormat.Header::version)
                 .orElse(LogFiles.isSorted(path) ? SortedFormat.VERSION : SortedFormat.FIRST_VERSION);
@@ -111,7 +114,7 @@ public final class SortedFile implements AutoCloseable {
         return SortedFormat.align(at + section.bytes());
     }
 
-    /** The entries that are no batches; those that can be read. */
+    /** Returns the readable non-batch entries. */
     public List<ByteBuffer> controls() throws IOException {
         SortedFormat.Section section = head(SortedFormat.HEADER_BYTES);
         List<ByteBuffer> controls = new ArrayList<>();
@@ -129,7 +132,7 @@ public final class SortedFile implements AutoCloseable {
         return section + SortedFormat.HEADER_BYTES + (long) i * SortedFormat.CONTROL_BYTES;
     }
 
-    /** Walks the file of a sorted segment, whatever release has written it. */
+    /** Visits the contents of a sorted segment file written by any release. */
     public static void forEach(Path file, int logTag, Visitor visitor) throws IOException {
         if (ReleasedCompaction.is(file)) {
             ReleasedCompaction.forEach(file, logTag, visitor);
@@ -140,14 +143,14 @@ public final class SortedFile implements AutoCloseable {
         }
     }
 
-    /** Walks the whole file. */
+    /** Visits the contents of the entire file. */
     public void forEach(Visitor visitor) throws IOException {
         long at = SortedFormat.HEADER_BYTES;
         int sections = 0;
         while (true) {
             SortedFormat.Section section = head(at);
             if (section == null) {
-                visitor.onDamage(at, "no good section");
+                visitor.onDamage(at, "no valid section");
                 long next = search(at + SortedFormat.ALIGNMENT);
                 if (next < 0) {
                     return;
@@ -158,7 +161,7 @@ public final class SortedFile implements AutoCloseable {
             }
             if (section.type() == SortedFormat.END) {
                 if (sections >= 0 && sections != section.count()) {
-                    visitor.onDamage(at, sections + " sections of " + section.count());
+                    visitor.onDamage(at, "found " + sections + " of " + section.count() + " sections");
                 }
                 return;
             }
@@ -187,26 +190,26 @@ public final class SortedFile implements AutoCloseable {
             ByteBuffer head = read(at, BatchHeader.SIZE);
             int bytes = BatchHeader.sizeInBytes(head, 0);
             if (!SortedFormat.isStart(table, i, head, 0) || bytes < BatchHeader.SIZE || at + bytes > end) {
-                visitor.onDamage(at, "no good batch");
+                visitor.onDamage(at, "no valid batch");
                 return;
             }
             ByteBuffer batch = read(at, bytes);
             if (BatchHeader.verifyCrc(batch, 0, bytes)) {
                 visitor.onBatch(SortedFormat.lsn(table, i), batch, at);
             } else {
-                visitor.onDamage(at, "a batch has a wrong CRC");
+                visitor.onDamage(at, "a batch has a CRC mismatch");
             }
             at += bytes;
         }
         if (at != end) {
-            visitor.onDamage(at, "bytes without a batch");
+            visitor.onDamage(at, "unexpected bytes after the last batch");
         }
     }
 
     /**
-     * The LSNs of all batches in the order of the index's rows, read from the sections' tables.
+     * Reads the LSNs of all batches from the section tables, in index row order.
      *
-     * @throws DamagedSegmentException there are not {@code batches} of them, or a section is damaged
+     * @throws DamagedSegmentException if their number is not {@code batches} or a section is corrupt
      */
     public long[] lsns(int segment, int batches) throws IOException {
         long[] lsns = new long[batches];
@@ -215,7 +218,7 @@ public final class SortedFile implements AutoCloseable {
         while (true) {
             SortedFormat.Section section = head(at);
             if (section == null || (section.type() == SortedFormat.BATCHES && section.count() > batches - found)) {
-                throw new DamagedSegmentException(segment, at, "no good section");
+                throw new DamagedSegmentException(segment, at, "no valid section");
             }
             if (section.type() == SortedFormat.END) {
                 break;
@@ -229,12 +232,14 @@ public final class SortedFile implements AutoCloseable {
             at = next(at, section);
         }
         if (found != batches) {
-            throw new DamagedSegmentException(segment, at, found + " batches of " + batches);
+            throw new DamagedSegmentException(segment, at, "found " + found + " of " + batches + " batches");
         }
         return lsns;
     }
 
-    /** The section at a position, its table checked and its data within the file; null when there is no good one that may be used. */
+    /**
+     * Returns the section at a position after verifying its table and bounds, or null if it is invalid or unsupported.
+     */
     private SortedFormat.Section head(long at) throws IOException {
         if (at + SortedFormat.HEADER_BYTES > size) {
             return null;
@@ -247,14 +252,14 @@ public final class SortedFile implements AutoCloseable {
         return SortedFormat.isWhole(read(at, SortedFormat.HEADER_BYTES), table) ? section : null;
     }
 
-    /** In a buffer of its own. */
+    /** Reads a section's table into a new buffer. */
     private ByteBuffer table(long at, SortedFormat.Section section) throws IOException {
         ByteBuffer table = ByteBuffer.allocate(section.tableBytes());
         return table.put(read(at + section.tableAt(version()), section.tableBytes()))
                 .flip();
     }
 
-    /** The next good section from a position on, -1 when there is none. */
+    /** Returns the position of the next valid section, or -1 if there is none. */
     private long search(long from) throws IOException {
         for (long at = from; at + SortedFormat.HEADER_BYTES <= size; at += SortedFormat.ALIGNMENT) {
             if (head(at) != null) {
@@ -264,7 +269,7 @@ public final class SortedFile implements AutoCloseable {
         return -1;
     }
 
-    /** Bytes of the file, from index 0 of a buffer that is used again. */
+    /** Reads a range into a reused buffer, starting at index 0. */
     private ByteBuffer read(long position, int length) throws IOException {
         if (buffer.capacity() < length) {
             buffer = ByteBuffer.allocate(Math.max(length, 2 * buffer.capacity()));

@@ -7,9 +7,9 @@ import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /**
- * The file of a sorted segment, version 2: a header, then sections, each at a multiple of 8; then the segment's index, which
- * is a row file; then a footer. All numbers are big-endian. A section of batches holds one partition; its batches follow one another without a gap,
- * so that any run of them is one range of the file.
+ * The file format of a sorted segment, version 2: a header, 8-byte aligned sections, the segment's index as a row file,
+ * and a footer. All numbers are big-endian. A batch section holds one partition. Its batches are contiguous, so any
+ * sequence of them is a single file range.
  *
  * <pre>
  * file header, 64 bytes
@@ -17,34 +17,34 @@ import java.util.zip.CRC32C;
  *  8 format version   int16   2
  * 10 zero             int16
  * 12 log tag          int32
- * 16 first ordinal    int32   of the segments that it stands for; its own, of a compacted one
+ * 16 first ordinal    int32   first replaced segment, or a compacted segment's own ordinal
  * 20 last ordinal     int32   inclusive
  * 24 first LSN        int64
  * 32 end LSN          int64   exclusive
- * 40 sealed ms        int64   the newest source's
- * 48 number           int32   unique in its log
- * 52 run              int32   of a compacted segment the ordinal of the first one of its run, else 0
+ * 40 sealed ms        int64   sealing time of the newest input
+ * 48 number           int32   unique within the log
+ * 52 run              int32   first ordinal of a compacted segment's run, otherwise 0
  * 56 zero             4 bytes
- * 60 CRC32C           uint32  of the 60 bytes before
+ * 60 CRC32C           uint32  covers the preceding 60 bytes
  *
- * section: header of 64 bytes, data, table
- *  0 CRC32C           uint32  of the rest of the header, and of the table
+ * section: 64-byte header, data, table
+ *  0 CRC32C           uint32  covers the rest of the header and the table
  *  4 type             int8    1 controls, 2 batches, 3 end of the sections
- *  5 flags            int8    bit 0: a reader that does not know the type must not use the file
+ *  5 flags            int8    bit 0: a reader that does not know the type must reject the file
  *  6 zero             2 bytes
  *  8 topic id         16 bytes
  * 24 partition        int32
- * 28 count            int32   of the batches, or entries; at the end, of the sections before it
+ * 28 count            int32   number of batches or entries; in the end section, number of preceding sections
  * 32 table length     int32   in rows
  * 36 log tag          int32
- * 40 data length      int64   bytes of data
- * 48 previous segment int32   ordinal of the segment that holds the partition before this one, -1 none
+ * 40 data length      int64   in bytes
+ * 48 previous segment int32   ordinal of the partition's previous segment, or -1
  * 52 zero             12 bytes
- *    data             batches in the order of their offsets; or of controls, the entries' headers of 64 bytes in LSN order
- *    table            rows of (int64 LSN of the batch's entry, -1 not known; uint32 CRC32C of the batch's first 21 bytes)
+ *    data             batches in offset order, or the 64-byte headers of control entries in LSN order
+ *    table            rows of (int64 LSN of the batch's entry, or -1 if unknown; uint32 CRC32C of the batch's first 21 bytes)
  *
  * footer, the last 64 bytes
- *  0 CRC32C           uint32  of the rest
+ *  0 CRC32C           uint32  covers the rest of the footer
  *  4 format version   int16   2
  *  6 zero             int16
  *  8 index position   int64
@@ -54,8 +54,8 @@ import java.util.zip.CRC32C;
  * 56 magic            int64   "BRAIDREW"
  * </pre>
  *
- * <p>Release 83ae5b0 wrote version 1: the table lies before the data and may have unused rows at its end, and there is neither index nor footer, but
- * an index file beside. Stateless.
+ * <p>Release 83ae5b0 wrote version 1, in which the table precedes the data and may end with unused rows. That version
+ * has a separate index file instead of an embedded index and footer. Stateless.
  */
 final class SortedFormat {
     /** "BRAIDREW". */
@@ -77,10 +77,10 @@ final class SortedFormat {
     private static final int HEADER_CRC = 60;
     private static final int REQUIRED = 1;
 
-    /** What a file's header says; the end position is that of the file. */
+    /** A decoded file header. The end position is the file size. */
     record Header(short version, SegmentInfo info, int run) {}
 
-    /** A section's header. */
+    /** A decoded section header. */
     record Section(
             byte type,
             boolean required,
@@ -99,7 +99,7 @@ final class SortedFormat {
             return rows * ROW_BYTES;
         }
 
-        /** From its start to the first byte of data. */
+        /** Returns the offset of the data from the start of the section. */
         long dataAt(short version) {
             return (long) HEADER_BYTES + (version == FIRST_VERSION ? tableBytes() : 0);
         }
@@ -119,7 +119,7 @@ final class SortedFormat {
         return (position + ALIGNMENT - 1) & -ALIGNMENT;
     }
 
-    /** Between position and limit of a new buffer. */
+    /** Encodes a file header into a new buffer, between position and limit. */
     static ByteBuffer fileHeader(SegmentInfo info, int run, int logTag) {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES)
                 .putLong(MAGIC)
@@ -137,13 +137,13 @@ final class SortedFormat {
         return header.putInt(crc(header.duplicate().flip())).flip();
     }
 
-    /** The tag in a file header; empty when it is damaged. */
+    /** Returns the log tag in a file header, or empty if the header is corrupt. */
     static OptionalInt logTag(ByteBuffer header) {
         int tag = header.getInt(header.position() + LOG_TAG);
         return header(header, tag, 0) == null ? OptionalInt.empty() : OptionalInt.of(tag);
     }
 
-    /** What a file header says, with {@code endPosition}; null when it is none of this log, or damaged. */
+    /** Decodes a file header, using {@code endPosition}. Returns null if it is corrupt or belongs to another log. */
     static Header header(ByteBuffer header, int logTag, long endPosition) {
         int at = header.position();
         short version = header.getShort(at + 8);
@@ -166,7 +166,7 @@ final class SortedFormat {
         return new Header(version, info, header.getInt(at + 52));
     }
 
-    /** Header of a section with its table, which fills the buffer from the position on. */
+    /** Encodes a section header. The table is the remaining content of its buffer. */
     static ByteBuffer sectionHeader(Section section, ByteBuffer table, int logTag) {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES)
                 .putInt(0)
@@ -185,7 +185,7 @@ final class SortedFormat {
         return header.putInt(0, crc(header, table));
     }
 
-    /** The section that a header begins, its CRC not checked; null when it is plainly none. */
+    /** Decodes a section header without verifying its CRC. Returns null if it is implausible. */
     static Section section(ByteBuffer header, int logTag) {
         int at = header.position();
         Section section = new Section(
@@ -208,17 +208,17 @@ final class SortedFormat {
         return plausible ? section : null;
     }
 
-    /** Whether the CRC of a section's header fits, with its table. */
+    /** Returns whether the CRC of a section's header and table is valid. */
     static boolean isWhole(ByteBuffer header, ByteBuffer table) {
         return header.getInt(header.position()) == crc(header, table);
     }
 
-    /** LSN of the entry of batch {@code i}, from a section's table. */
+    /** Returns the LSN of batch {@code i} from a section's table. */
     static long lsn(ByteBuffer table, int i) {
         return table.getLong(table.position() + i * ROW_BYTES);
     }
 
-    /** Whether a batch's first bytes, which its own CRC does not cover, are those that were written. */
+    /** Verifies a batch's first bytes, which its own CRC does not cover. */
     static boolean isStart(ByteBuffer table, int i, ByteBuffer batch, int at) {
         return table.getInt(table.position() + i * ROW_BYTES + Long.BYTES) == startCrc(batch, at);
     }
@@ -240,7 +240,7 @@ final class SortedFormat {
         return footer.putInt(0, crc(footer.duplicate().position(Integer.BYTES)));
     }
 
-    /** Position and length of the index; null when the footer is damaged, or there is none. */
+    /** Returns the position and length of the index, or null if the footer is corrupt or absent. */
     static long[] index(ByteBuffer footer) {
         boolean good = footer.getLong(FOOTER_BYTES - Long.BYTES) == MAGIC
                 && footer.getShort(4) == VERSION

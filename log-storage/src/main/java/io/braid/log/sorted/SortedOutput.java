@@ -6,13 +6,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Writes a file through a buffer, front to back, but for places that are filled in later. Owned by one thread; blocks. */
+/**
+ * Writes a file sequentially through a buffer, and allows placeholders to be filled in later. Owned by one thread;
+ * blocks.
+ */
 final class SortedOutput implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final FileChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-    /** Position in the file of the buffer's first byte. */
+    /** The file position of the buffer's first byte. */
     private long flushed;
 
     SortedOutput(Path file) throws IOException {
@@ -20,7 +23,7 @@ final class SortedOutput implements AutoCloseable {
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
     }
 
-    /** Where the next byte goes. */
+    /** Returns the position of the next byte. */
     long position() {
         return flushed + buffer.position();
     }
@@ -50,7 +53,7 @@ final class SortedOutput implements AutoCloseable {
         }
     }
 
-    /** Fills in what was written as zeros before. */
+    /** Overwrites a placeholder that was written as zeros. */
     void fill(long position, ByteBuffer bytes) throws IOException {
         if (position < flushed) {
             int limit = bytes.limit();
@@ -75,13 +78,13 @@ final class SortedOutput implements AutoCloseable {
         buffer.clear();
     }
 
-    /** The file, with all that was written so far. */
+    /** Writes out the buffer and returns the channel. */
     FileChannel flushed() throws IOException {
         flush();
         return channel;
     }
 
-    /** The next byte goes there: somebody else has written up to it. */
+    /** Resumes at a position after the caller has written directly to the channel. */
     void goOnAt(long position) {
         flushed = position;
     }

@@ -16,9 +16,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * Writes a sorted segment: the entries that are no batches first, then partition after partition by ascending keys, each with its batches by
- * ascending offsets. The file has its name once it is whole and forced, and counts once the {@link SegmentManifest} names it. Owned by one thread;
- * blocks.
+ * Writes a sorted segment: first the non-batch entries, then the partitions in key order, each with its batches in
+ * offset order. The file gets its final name once it is complete and fsynced, and takes effect once the
+ * {@link SegmentManifest} lists it. Owned by one thread; blocks.
  */
 public final class SortedWriter implements AutoCloseable {
     private final Path file;
@@ -30,7 +30,7 @@ public final class SortedWriter implements AutoCloseable {
 
     private PartitionKey key;
     private int previousSegment;
-    /** Where the section of the current partition begins, -1 before its first batch. */
+    /** The start of the current partition's section, or -1 before its first batch. */
     private long section = -1;
 
     private ByteBuffer table = ByteBuffer.allocate(64 * SortedFormat.ROW_BYTES);
@@ -42,12 +42,12 @@ public final class SortedWriter implements AutoCloseable {
     private boolean finished;
 
     /**
-     * Begins a file.
+     * Starts a file.
      *
-     * @param file its name once it is whole
-     * @param ordinal the first one that it stands for
-     * @param controls headers of the entries that are no batches, in LSN order
-     * @param step for tests
+     * @param file the final name
+     * @param ordinal the first ordinal that the segment covers
+     * @param controls the headers of the non-batch entries, in LSN order
+     * @param step a test hook
      */
     public SortedWriter(Path file, int ordinal, int logTag, List<ByteBuffer> controls, FileStep step)
             throws IOException {
@@ -68,9 +68,9 @@ public final class SortedWriter implements AutoCloseable {
     }
 
     /**
-     * The batches that follow are of this partition, whose key is above those before.
+     * Starts a partition, whose key must be above all earlier keys.
      *
-     * @param previous ordinal of the segment that holds the partition before this one, -1 none
+     * @param previous the ordinal of the partition's previous segment, or -1
      */
     public void begin(PartitionKey partition, int previous) throws IOException {
         endPartition();
@@ -81,8 +81,8 @@ public final class SortedWriter implements AutoCloseable {
     /**
      * Adds a batch.
      *
-     * @param lsn of its entry, -1 when it is not known
-     * @param batch between position and limit
+     * @param lsn the LSN of its entry, or -1 if unknown
+     * @param batch the batch between position and limit
      */
     public void add(long lsn, ByteBuffer batch) throws IOException {
         if (section < 0) {
@@ -114,7 +114,7 @@ public final class SortedWriter implements AutoCloseable {
         endLsn = Math.max(endLsn, lsn + 1);
     }
 
-    /** What the index says of a batch: one without records has no timestamp, whatever its header says. */
+    /** Returns the timestamp to index for a batch. An empty batch has none, regardless of its header. */
     public static long newestTimestamp(ByteBuffer buffer, int batch) {
         return BatchHeader.count(buffer, batch) == 0 ? -1 : BatchHeader.maxTimestamp(buffer, batch);
     }
@@ -146,7 +146,7 @@ public final class SortedWriter implements AutoCloseable {
         sections++;
     }
 
-    /** Bytes of the file so far, index and footer not counted. */
+    /** Returns the current file size, excluding the index and footer. */
     public long position() {
         return out.position();
     }
@@ -155,28 +155,28 @@ public final class SortedWriter implements AutoCloseable {
         return batches;
     }
 
-    /** Bytes of the batches so far. */
+    /** Returns the total size of the batches so far. */
     public long batchBytes() {
         return bytes;
     }
 
-    /** LSN of the oldest entry whose batch is in it, 0 when none is known. */
+    /** Returns the lowest known LSN of the batches, or 0 if none is known. */
     public long firstLsn() {
         return firstLsn == Long.MAX_VALUE ? 0 : firstLsn;
     }
 
-    /** Exclusive end of the LSNs that are known; 0 when none is. */
+    /** Returns the exclusive end of the known LSNs, or 0 if none is known. */
     public long endLsn() {
         return endLsn;
     }
 
     /**
-     * Writes index and footer, forces the file and gives it its name.
+     * Writes the index and footer, fsyncs the file, and renames it.
      *
-     * @param info what it stands for; its end position does not matter
-     * @param run of a compacted segment the ordinal of the first one of its run, else 0
-     * @param older finds the sealed segments that the links of the index lead to
-     * @return with the end position
+     * @param info the segment's metadata; its end position is ignored
+     * @param run the ordinal of the first segment of a compacted segment's run, otherwise 0
+     * @param older finds the sealed segments that the index links to
+     * @return the metadata with the actual end position
      */
     public SegmentInfo finish(SegmentInfo info, int run, SegmentIndexes older) throws IOException {
         endPartition();
@@ -200,7 +200,7 @@ public final class SortedWriter implements AutoCloseable {
         return made;
     }
 
-    /** Lets go of the file; removes what was written unless it was finished. */
+    /** Closes the file, and deletes it unless it was finished. */
     @Override
     public void close() throws IOException {
         if (!finished) {

@@ -3,8 +3,8 @@ package io.braid.log.table;
 import java.util.Arrays;
 
 /**
- * The aborted transactions of a partition, by ascending last offset. Immutable, any thread; longer ones share the array of those that they were
- * made of, so only the newest may be appended to.
+ * The aborted transactions of a partition, by ascending last offset. Immutable and thread-safe. An extended instance
+ * shares its array with the original, so only the newest instance may be extended.
  */
 public final class AbortedRanges {
     public static final AbortedRanges NONE = new AbortedRanges(new long[0], 0, 0);
@@ -25,10 +25,10 @@ public final class AbortedRanges {
         this.to = to;
     }
 
-    /** Gets an aborted transaction. */
+    /** Receives aborted transactions. */
     @FunctionalInterface
     public interface Visitor {
-        /** Called for each of them; the offset is that of the producer's first batch in it. */
+        /** Visits a transaction, identified by its producer and the offset of its first batch. */
         void visit(long producerId, long firstOffset);
     }
 
@@ -48,17 +48,17 @@ public final class AbortedRanges {
         return fields[from + i * WIDTH + FIRST_OFFSET];
     }
 
-    /** Offset of the control batch. */
+    /** Returns the offset of the abort marker. */
     public long lastOffset(int i) {
         return fields[from + i * WIDTH + LAST_OFFSET];
     }
 
-    /** Transactions that end after this one begin here or later. */
+    /** Returns the offset at or after which all transactions that end later start. */
     public long stableOffset(int i) {
         return fields[from + i * WIDTH + STABLE_OFFSET];
     }
 
-    /** Visits the transactions that have something at {@code fromOffset} or later, below {@code endOffset}. */
+    /** Visits the transactions that overlap {@code [fromOffset, endOffset)}. */
     public void forEachIn(long fromOffset, long endOffset, Visitor visitor) {
         for (int i = firstEndingAtOrAfter(fromOffset); i < size(); i++) {
             if (firstOffset(i) < endOffset) {
@@ -70,7 +70,7 @@ public final class AbortedRanges {
         }
     }
 
-    /** Whether a producer's batch belongs to one of them. */
+    /** Returns whether a producer's batch belongs to an aborted transaction. */
     public boolean contains(long producerId, long offset) {
         for (int i = firstEndingAtOrAfter(offset); i < size(); i++) {
             if (producerId(i) == producerId && firstOffset(i) <= offset) {
@@ -97,7 +97,7 @@ public final class AbortedRanges {
         return low;
     }
 
-    /** Appends one that ended last. */
+    /** Returns a copy with the most recently ended transaction appended. */
     AbortedRanges with(long producerId, long firstOffset, long lastOffset, long stableOffset) {
         long[] room = fields;
         int start = from;
@@ -115,19 +115,19 @@ public final class AbortedRanges {
         return new AbortedRanges(room, start, end + WIDTH);
     }
 
-    /** Without those that ended at or after the offset. */
+    /** Returns the transactions that ended before the offset. */
     AbortedRanges below(long offset) {
         int kept = firstEndingAtOrAfter(offset) * WIDTH;
         return kept == 0 ? NONE : new AbortedRanges(Arrays.copyOfRange(fields, from, from + kept), 0, kept);
     }
 
-    /** Without those that ended before the offset. */
+    /** Returns the transactions that ended at or after the offset. */
     AbortedRanges from(long offset) {
         int start = from + firstEndingAtOrAfter(offset) * WIDTH;
         if (start == from) {
             return this;
         }
-        // What is left of a long list does not keep all of it.
+        // Copy a short remainder so that it does not retain the large array.
         return start == to
                 ? NONE
                 : to - start < fields.length / 4

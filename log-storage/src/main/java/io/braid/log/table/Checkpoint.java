@@ -6,23 +6,21 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
-/** The tables of a shard at one LSN, as loaded from a file. The tables pass to who loaded it. */
+/** The tables of a shard at one LSN, loaded from a file. The caller takes ownership of the tables. */
 public final class Checkpoint {
     /**
-     * What a checkpoint stands for.
+     * The log position of a checkpoint.
      *
-     * @param lsn entries below it are in the tables; recovery replays from here
-     * @param firstUnindexedSegment the newest segment of each partition is kept as of below this one. Recovery has to
-     *     take up the
-     * segments from here on: from the directory of the index file where there is one, else by scanning and adding to
-     * an
-     *     ActiveIndex; only entries at or above {@code lsn} change the tables otherwise
-     * @param segment the one that holds {@code lsn}; a hint
-     * @param position where in that segment the entry of {@code lsn} begins; a hint
+     * @param lsn the tables reflect the entries below this LSN, and recovery replays from it
+     * @param firstUnindexedSegment the checkpoint stores each partition's newest segment below this ordinal.
+     *     Recovery must load the later segments, from the index file's directory if there is one and otherwise by
+     *     scanning them into an ActiveIndex. Apart from that, only entries at or above {@code lsn} change the tables
+     * @param segment a hint: the segment that holds {@code lsn}
+     * @param position a hint: the position of that entry in the segment
      */
     public record Position(long lsn, int firstUnindexedSegment, int segment, long position) {}
 
-    /** Immutable input of {@link #write}: taken on the shard thread, written anywhere. */
+    /** The immutable input of {@link #write}. It is taken on the shard thread and may be written on any thread. */
     public record Snapshot(
             Position at,
             PartitionTableSnapshot partitions,
@@ -31,7 +29,9 @@ public final class Checkpoint {
             EpochTable epochs,
             long countedFrom) {}
 
-    /** What a read gave: the checkpoint, or why it cannot be used. Both are empty when there is no file. */
+    /**
+     * The result of a read: the checkpoint, or the reason why it is invalid. Both are empty if the file does not exist.
+     */
     public record Loaded(Optional<Checkpoint> checkpoint, Optional<String> damage) {}
 
     private final Position at;
@@ -42,7 +42,7 @@ public final class Checkpoint {
         this.tables = tables;
     }
 
-    /** Takes a copy on the shard thread; costs one reference for 256 rows. */
+    /** Takes a snapshot on the shard thread. Copies one reference per 256 rows. */
     public static Snapshot copyOf(Position at, LogTables tables) {
         return new Snapshot(
                 at,
@@ -54,18 +54,20 @@ public final class Checkpoint {
     }
 
     /**
-     * Writes atomically: temporary file, force, rename, force of the directory. Any thread; blocks.
+     * Writes a checkpoint atomically (temporary file, fsync, rename, directory fsync). Any thread; blocks.
      *
-     * @param newestBelow for a row of the snapshot: its newest segment below {@code firstUnindexedSegment}, -1 none.
-     *     Asked only for rows
-     *     whose newest segment is not below it (IndexSnapshot.newestBelow knows)
-     * @return size of the file in bytes
+     * @param newestBelow returns a row's newest segment below {@code firstUnindexedSegment}, or -1; called only for
+     *     rows whose newest segment is not below it (see IndexSnapshot.newestBelow)
+     * @return the file size in bytes
      */
     public static long write(Path file, Snapshot snapshot, IntUnaryOperator newestBelow) throws IOException {
         return new CheckpointWriter(snapshot, newestBelow).write(file);
     }
 
-    /** Reads into new tables. Never throws for what is in the file, nor when it cannot be read: that is damage too. */
+    /**
+     * Reads a checkpoint into new tables. Invalid contents and read errors are both returned as corruption instead of
+     * being thrown.
+     */
     public static Loaded read(Path file, long producerMaxBytes, long producerSeed) {
         try {
             Checkpoint checkpoint = CheckpointReader.read(file, producerMaxBytes, producerSeed);

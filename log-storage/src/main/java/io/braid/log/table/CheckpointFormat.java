@@ -2,7 +2,7 @@ package io.braid.log.table;
 
 import java.util.Set;
 
-/** Sections, rows and tags of a checkpoint; docs/internals/on-disk-format.md has the tables. */
+/** The sections, row layouts and tags of a checkpoint. See docs/internals/on-disk-format.md. */
 final class CheckpointFormat {
     /** "BRAIDCKP". */
     static final long MAGIC = 0x4252414944434B50L;
@@ -18,7 +18,7 @@ final class CheckpointFormat {
     static final int TAG_FIRST_UNINDEXED_SEGMENT = 2;
     static final int TAG_SEGMENT = 3;
     static final int TAG_POSITION = 4;
-    /** Absent as long as no entry counts its records. */
+    /** Absent until an entry uses one LSN per record. */
     static final int TAG_COUNTED_FROM = 5;
 
     static final int EPOCH = 0;
@@ -43,7 +43,7 @@ final class CheckpointFormat {
     static final int PRODUCER_EPOCH = 32;
     static final int PRODUCER_BYTES = 40;
 
-    /** Place of the partition's row in its section. */
+    /** The index of the partition's row in its section. */
     static final int PARTITION_INDEX = 0;
 
     static final int OPEN_EPOCH = 4;

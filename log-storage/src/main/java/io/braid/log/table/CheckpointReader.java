@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Loads one checkpoint; every inconsistency becomes an IOException with a reason. Owned by one thread; blocks. */
+/** Loads one checkpoint, and throws an IOException with a reason for any inconsistency. Owned by one thread; blocks. */
 final class CheckpointReader {
     private final RowFile file;
     private final RowCursor cursor = new RowCursor();
@@ -47,7 +47,7 @@ final class CheckpointReader {
                 (int) tags.get(CheckpointFormat.TAG_SEGMENT, -1),
                 tags.get(CheckpointFormat.TAG_POSITION, -1));
         if (at.lsn() < 0 || at.firstUnindexedSegment() < 0) {
-            throw file.damaged("does not say what LSN it stands for");
+            throw file.damaged("has no valid LSN");
         }
         return at;
     }
@@ -74,7 +74,7 @@ final class CheckpointReader {
             int row = readPartition(firstUnindexedSegment);
             int count = cursor.getInt(CheckpointFormat.PRODUCER_COUNT);
             if (count < 0 || producersRead + count > ofProducers.rows()) {
-                throw file.damaged("has a wrong number of producers");
+                throw file.damaged("has an invalid number of producers");
             }
             for (int end = (int) producersRead + count; producersRead < end; producersRead++) {
                 producerCursor.seek(file, ofProducers, producersRead);
@@ -82,11 +82,11 @@ final class CheckpointReader {
             }
         }
         if (producersRead != ofProducers.rows()) {
-            throw file.damaged("has a wrong number of producers");
+            throw file.damaged("has an invalid number of producers");
         }
     }
 
-    /** The rows of a new table have the numbers of the file. */
+    /** Row numbers in a new table equal those in the file. */
     private void readTransactions() throws IOException {
         Optional<Section> open = file.section(CheckpointFormat.OPEN_TRANSACTIONS, CheckpointFormat.OPEN_BYTES);
         for (int i = 0; i < open.map(Section::rows).orElse(0L); i++) {
@@ -112,7 +112,7 @@ final class CheckpointReader {
     private int partitionOfTransaction() throws IOException {
         int row = cursor.getInt(CheckpointFormat.PARTITION_INDEX);
         if (!partitions.isUsed(row)) {
-            throw file.damaged("has a transaction in no partition");
+            throw file.damaged("has a transaction in an unknown partition");
         }
         return row;
     }
@@ -126,7 +126,7 @@ final class CheckpointReader {
                 || newestSegment < -1
                 || newestSegment >= firstUnindexedSegment
                 || partitions.find(idMsb, idLsb, partition) >= 0) {
-            throw file.damaged("has a wrong partition");
+            throw file.damaged("has an invalid partition");
         }
         int row = partitions.findOrAdd(idMsb, idLsb, partition);
         partitions.setNewest(row, newestSegment, -1);

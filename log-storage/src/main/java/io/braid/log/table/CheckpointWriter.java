@@ -19,7 +19,7 @@ final class CheckpointWriter {
     private final ProducerSnapshot producers;
     private final TransactionSnapshot transactions;
     private final IntUnaryOperator newestBelow;
-    /** Rows of the partitions in the order of the file, which is ascending. */
+    /** The partitions' table rows in ascending order, as they appear in the file. */
     private final int[] rows;
 
     private final int[] producerCounts;
@@ -148,7 +148,7 @@ final class CheckpointWriter {
         }
     }
 
-    /** Carries an IOException out of a visit. */
+    /** Captures an IOException thrown inside a visitor. */
     private final class ProducerRows {
         private final RowFileWriter writer;
         private IOException failure;

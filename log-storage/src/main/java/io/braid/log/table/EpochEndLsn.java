@@ -1,9 +1,9 @@
 package io.braid.log.table;
 
 /**
- * Where an epoch ends in a log: how a leader answers a follower whose log diverges.
+ * The end of an epoch in a log, which a leader returns to a follower whose log diverges.
  *
- * @param leaderEpoch the greatest epoch of the log that is not above the one asked for; -1 when there is none
- * @param endLsn exclusive; 0 when there is none
+ * @param leaderEpoch the log's highest epoch that does not exceed the requested one, or -1 if there is none
+ * @param endLsn the exclusive end LSN, or 0 if there is no such epoch
  */
 public record EpochEndLsn(int leaderEpoch, long endLsn) {}

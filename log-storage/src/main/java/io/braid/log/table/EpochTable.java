@@ -3,9 +3,8 @@ package io.braid.log.table;
 import java.util.Arrays;
 
 /**
- * Leader epochs of a shard and the LSN each starts at, ascending in both. A divergence between replicas is decided
- * from it alone (as KIP-101 and KIP-595 do).
- * Owned by the shard thread; a {@link #copy} belongs to who asked for it.
+ * The leader epochs of a shard with their start LSNs, both ascending. As in KIP-101 and KIP-595, this table alone
+ * determines where replicas diverge. Owned by the shard thread; a {@link #copy} belongs to the caller.
  */
 public final class EpochTable {
     private int[] epochs = new int[4];
@@ -13,9 +12,9 @@ public final class EpochTable {
     private int size;
 
     /**
-     * Notes that {@code epoch} starts at {@code startLsn}. Repeating the latest epoch changes nothing.
+     * Records that {@code epoch} starts at {@code startLsn}. Repeating the latest epoch has no effect.
      *
-     * @throws IllegalArgumentException when epoch or LSN go backwards
+     * @throws IllegalArgumentException if the epoch or LSN decreases
      */
     public void start(int epoch, long startLsn) {
         if (epoch == latestEpoch()) {
@@ -34,28 +33,25 @@ public final class EpochTable {
         size++;
     }
 
-    /**
-     * The LSN at which the epochs up to and including {@code epoch} end: the start of the next greater one, else
-     * {@code nextLsn}.
-     */
+    /** Returns the end LSN of {@code epoch}: the start of the next higher epoch, or else {@code nextLsn}. */
     public long endLsn(int epoch, long nextLsn) {
         int next = indexAbove(epoch);
         return next < size ? startLsns[next] : nextLsn;
     }
 
-    /** The greatest known epoch that is not above {@code epoch}, or -1. */
+    /** Returns the highest known epoch that does not exceed {@code epoch}, or -1. */
     public int floorEpoch(int epoch) {
         int next = indexAbove(epoch);
         return next == 0 ? -1 : epochs[next - 1];
     }
 
-    /** The greatest known epoch that is not above {@code epoch}, and where it ends. */
+    /** Returns the highest known epoch that does not exceed {@code epoch}, with its end LSN. */
     public EpochEndLsn endOf(int epoch, long nextLsn) {
         int floor = floorEpoch(epoch);
         return new EpochEndLsn(floor, floor < 0 ? 0 : endLsn(floor, nextLsn));
     }
 
-    /** The epoch of the entry at {@code lsn}, or -1 before the first. */
+    /** Returns the epoch of the entry at {@code lsn}, or -1 if it precedes the first epoch. */
     public int epochAt(long lsn) {
         int i = size - 1;
         while (i >= 0 && startLsns[i] > lsn) {
@@ -69,17 +65,17 @@ public final class EpochTable {
         return found >= 0 ? found + 1 : -found - 1;
     }
 
-    /** -1 when empty. */
+    /** Returns the latest epoch, or -1 if the table is empty. */
     public int latestEpoch() {
         return size == 0 ? -1 : epochs[size - 1];
     }
 
-    /** -1 when empty. */
+    /** Returns the start LSN of the latest epoch, or -1 if the table is empty. */
     public long latestStartLsn() {
         return size == 0 ? -1 : startLsns[size - 1];
     }
 
-    /** Forgets the epochs that start at or above {@code lsn}. */
+    /** Removes the epochs that start at or above {@code lsn}. */
     public void truncate(long lsn) {
         while (size > 0 && startLsns[size - 1] >= lsn) {
             size--;
@@ -90,7 +86,7 @@ public final class EpochTable {
         return size;
     }
 
-    /** Epoch number {@code i}, from 0, in ascending order. */
+    /** Returns the epoch at zero-based index {@code i}, in ascending order. */
     public int epoch(int i) {
         return epochs[i];
     }

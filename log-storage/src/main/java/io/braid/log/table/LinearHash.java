@@ -4,12 +4,11 @@ import io.braid.log.rows.RowChunks;
 import io.braid.log.rows.RowView;
 
 /**
- * A hash table over row numbers that grows by one bucket at a time (linear hashing, Litwin 1980), so that no
- * insertion ever pays for a rehash of
- * millions of rows. Rows of a bucket are chained through a field of theirs. Owned by the shard thread.
+ * A hash table of row numbers that grows one bucket at a time (linear hashing, Litwin 1980), so that no insertion has
+ * to rehash millions of rows. The rows of a bucket are chained through one of their fields. Owned by the shard thread.
  */
 final class LinearHash {
-    /** Access to the rows that are hashed. */
+    /** Provides access to the hashed rows. */
     interface Rows {
         int hash(int row);
 
@@ -22,21 +21,21 @@ final class LinearHash {
 
     private final Rows rows;
     private final int load;
-    /** Row number plus one, so that new buckets are empty. */
+    /** Stores the row number plus one, so that zeroed buckets are empty. */
     private final RowChunks heads = new RowChunks(Integer.BYTES);
 
     private int buckets = 1;
     private int mask;
     private int size;
 
-    /** @param load rows per bucket, on average */
+    /** @param load the average number of rows per bucket */
     LinearHash(Rows rows, int load) {
         this.rows = rows;
         this.load = load;
         heads.ensure(1);
     }
 
-    /** First row of the chain that holds the rows of this hash, and others; -1 when empty. */
+    /** Returns the first row of the bucket for this hash, or -1 if it is empty. */
     int first(int hash) {
         return head(bucket(hash));
     }
@@ -106,12 +105,12 @@ final class LinearHash {
         heads.setInt(bucket, 0, row + 1);
     }
 
-    /** The buckets as they are now, for any thread; whoever walks them needs the rows of the same moment. */
+    /** Returns a thread-safe snapshot of the buckets. Use it with a snapshot of the rows taken at the same time. */
     Buckets snapshot() {
         return new Buckets(heads.snapshot(), buckets, mask);
     }
 
-    /** Where the chains begin. Immutable, any thread. */
+    /** The heads of the bucket chains. Immutable and thread-safe. */
     static final class Buckets {
         private final RowView heads;
         private final int count;
@@ -123,7 +122,7 @@ final class LinearHash {
             this.mask = mask;
         }
 
-        /** As {@link LinearHash#first}. */
+        /** See {@link LinearHash#first}. */
         int first(int hash) {
             return heads.getInt(bucket(hash, count, mask), 0) - 1;
         }

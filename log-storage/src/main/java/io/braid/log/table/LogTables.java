@@ -4,11 +4,11 @@ import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
- * What the entries of a log add up to: partitions, producers, transactions, epochs. An entry is applied in the same way after its append and
- * at recovery. Owned by the shard thread.
+ * The state derived from a log's entries: partitions, producers, transactions and epochs. Appends and recovery apply
+ * entries in the same way. Owned by the shard thread.
  */
 public final class LogTables {
-    /** Of {@link #countedFrom}: no entry counts its records. */
+    /** The value of {@link #countedFrom} if no entry uses one LSN per record. */
     public static final long NEVER = Long.MAX_VALUE;
 
     public final PartitionTable partitions;
@@ -16,7 +16,7 @@ public final class LogTables {
     public final TransactionTable transactions;
     public final EpochTable epochs;
     private long countedFrom = NEVER;
-    /** An entry was seen that does not count its records. */
+    /** Whether an entry without one LSN per record has been seen. */
     private boolean begunWithout;
 
     private long nowMs;
@@ -38,31 +38,31 @@ public final class LogTables {
                 new EpochTable());
     }
 
-    /** What time it is: producers' states age from when they are appended to, however old the records say they are. */
+    /** Sets the current time. Producer state ages from the time of the append, regardless of record timestamps. */
     public void now(long atMs) {
         nowMs = atMs;
     }
 
-    /** LSN of the first entry that counts its records, as all that follow do; {@link #NEVER} when there is none. */
+    /** Returns the LSN from which all entries use one LSN per record, or {@link #NEVER}. */
     public long countedFrom() {
         return countedFrom;
     }
 
-    /** Whether the log has come to entries that count their records. */
+    /** Returns whether the log has switched to one LSN per record. */
     public boolean countsRecords() {
         return countedFrom != NEVER;
     }
 
-    /** Takes over what a checkpoint knows of {@link #countedFrom}. */
+    /** Restores {@link #countedFrom} from a checkpoint. */
     void countedFrom(long lsn) {
         countedFrom = lsn;
     }
 
     /**
-     * Notes the format of an entry, before its leader epoch. When all checkpoints were lost and nothing is left of the log's beginning, that is taken
-     * to have been like the rest.
+     * Records the format of an entry. Call this before {@link #onEpoch}. If all checkpoints and the start of the log
+     * are lost, the missing entries are assumed to have had the same format as the rest.
      *
-     * @param counts whether it counts its records
+     * @param counts whether the entry uses one LSN per record
      */
     public void onFormat(boolean counts, long lsn) {
         begunWithout |= !counts;
@@ -71,28 +71,28 @@ public final class LogTables {
         }
     }
 
-    /** Forgets leader epochs and format of the entries from {@code lsn} on. */
+    /** Removes the leader epochs and format changes starting at {@code lsn}. */
     public void truncate(long lsn) {
         epochs.truncate(lsn);
         countedFrom = countedFrom >= lsn ? NEVER : countedFrom;
     }
 
-    /** Notes the leader epoch of an entry. */
+    /** Records the leader epoch of an entry. */
     public void onEpoch(int leaderEpoch, long lsn) {
         if (leaderEpoch > epochs.latestEpoch()) {
             epochs.start(leaderEpoch, lsn);
         }
     }
 
-    /** As {@link #onBatch(int, ByteBuffer, int, long)}, for a batch that is never taken back one by one. */
+    /** Like {@link #onBatch(int, ByteBuffer, int, long)}, for a batch that will never be undone. */
     public void onBatch(int row, ByteBuffer buffer, int at) {
         onBatch(row, buffer, at, TransactionTable.SETTLED);
     }
 
     /**
-     * Applies a batch that lies at index {@code at} of the buffer, without indexing it.
+     * Applies the batch at index {@code at} of the buffer, without indexing it.
      *
-     * @param lsn of its entry while it may be taken back, else {@link TransactionTable#SETTLED}
+     * @param lsn the entry's LSN if it may be undone, otherwise {@link TransactionTable#SETTLED}
      */
     public void onBatch(int row, ByteBuffer buffer, int at, long lsn) {
         int size = BatchHeader.sizeInBytes(buffer, at);
@@ -103,16 +103,16 @@ public final class LogTables {
         transactions.onBatch(row, buffer, at, lsn);
     }
 
-    /** As {@link #onLogStart(long, long, int, long, long)}, for an entry that is never taken back one by one. */
+    /** Like {@link #onLogStart(long, long, int, long, long)}, for an entry that will never be undone. */
     public void onLogStart(long idMsb, long idLsb, int partition, long newLogStart) {
         onLogStart(idMsb, idLsb, partition, newLogStart, TransactionTable.SETTLED);
     }
 
     /**
-     * Moves a log start. The bytes left are estimated from the share of offsets left, exact when nothing is left: the exact
-     * figure would need a read of the index.
+     * Advances a log start offset. To avoid reading the index, the remaining size is estimated from the fraction of
+     * remaining offsets; it is exact if nothing remains.
      *
-     * @param lsn of its entry while it may be taken back, else {@link TransactionTable#SETTLED}
+     * @param lsn the entry's LSN if it may be undone, otherwise {@link TransactionTable#SETTLED}
      */
     public void onLogStart(long idMsb, long idLsb, int partition, long newLogStart, long lsn) {
         int row = partitions.findOrAdd(idMsb, idLsb, partition);

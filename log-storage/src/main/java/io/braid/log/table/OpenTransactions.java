@@ -6,8 +6,9 @@ import org.agrona.collections.Int2IntHashMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The transactions that are open in partitions, a row for each partition of each: found by both, by the partition alone, oldest first, and by the
- * producer alone. One that has ended may stay in its partition's list until its end is committed. Owned by the shard thread.
+ * The open transactions, with one row per producer and partition. Rows can be found by both keys, by partition (oldest
+ * first), and by producer. An ended transaction may stay in its partition's list until its marker is committed. Owned
+ * by the shard thread.
  */
 final class OpenTransactions {
     static final int NONE = -1;
@@ -15,23 +16,23 @@ final class OpenTransactions {
     private static final int PARTITION = 0;
     private static final int PRODUCER_ID = 4;
     private static final int FIRST_OFFSET = 12;
-    /** LSN and offset of the control batch, {@link #NONE} while there is none. */
+    /** The LSN and offset of the marker, or {@link #NONE} while the transaction is open. */
     private static final int END_LSN = 20;
 
     private static final int END_OFFSET = 28;
     private static final int EPOCH = 36;
-    /** Of the partition's list; before the first one is the last one. */
+    /** Links of the partition's list. The first row's predecessor is the last row. */
     private static final int PREVIOUS = 38;
 
     private static final int NEXT = 42;
     private static final int PRODUCER_PREVIOUS = 46;
     private static final int PRODUCER_NEXT = 50;
-    /** Next row in the bucket; next free row in a free one. */
+    /** The next row in the bucket, or the next free row if this row is free. */
     private static final int HASH_NEXT = 54;
 
     private static final int BYTES = 58;
 
-    /** When nothing is open any more, a table up to this size is kept. */
+    /** An empty table is reallocated only if it is larger than this. */
     private static final int KEPT_ROWS = 1024;
 
     private RowChunks rows = new RowChunks(BYTES);
@@ -50,7 +51,7 @@ final class OpenTransactions {
         return size;
     }
 
-    /** The open transaction of a producer in a partition. */
+    /** Returns the row of a producer's open transaction in a partition, or {@link #NONE}. */
     int find(int partition, long producerId) {
         int row = size == 0 ? NONE : byBoth.first(hash(partition, producerId));
         while (row != NONE && (partition(row) != partition || producerId(row) != producerId)) {
@@ -59,7 +60,7 @@ final class OpenTransactions {
         return row;
     }
 
-    /** Adds one that began after all others of the partition. */
+    /** Adds a transaction that started after all others in the partition. */
     int add(int partition, long producerId, short epoch, long firstOffset) {
         int row = allocate();
         rows.setInt(row, PARTITION, partition);
@@ -105,7 +106,7 @@ final class OpenTransactions {
         firstOfProducer.put(producerId(row), row);
     }
 
-    /** Ends one, which stays in its partition's list. */
+    /** Ends a transaction but keeps it in its partition's list. */
     void end(int row, long lsn, long offset) {
         byBoth.remove(row);
         int previous = rows.getInt(row, PRODUCER_PREVIOUS);
@@ -124,12 +125,12 @@ final class OpenTransactions {
         rows.setLong(row, END_OFFSET, offset);
     }
 
-    /** Takes an end back. */
+    /** Undoes {@link #end}. */
     void reopen(int row) {
         open(row);
     }
 
-    /** Removes one that has ended. */
+    /** Removes an ended transaction. */
     void remove(int row) {
         int partition = partition(row);
         int first = firstOfPartition.get(partition);
@@ -158,7 +159,7 @@ final class OpenTransactions {
         }
     }
 
-    /** The oldest of a partition, ended or not. */
+    /** Returns the partition's oldest transaction, ended or not. */
     int first(int partition) {
         return size == 0 ? NONE : firstOfPartition.get(partition);
     }
@@ -168,7 +169,7 @@ final class OpenTransactions {
         return first == NONE ? NONE : rows.getInt(first, PREVIOUS);
     }
 
-    /** The next younger one of the partition. */
+    /** Returns the partition's next newer transaction. */
     int next(int row) {
         return rows.getInt(row, NEXT);
     }
@@ -201,19 +202,22 @@ final class OpenTransactions {
         return rows.getLong(row, END_OFFSET);
     }
 
-    /** Visits what a producer has open, in no particular order. The visitor must not change the table. */
+    /** Visits a producer's open transactions in no particular order. The visitor must not change the table. */
     void forEachOf(long producerId, IntConsumer visitor) {
         for (int row = (int) firstOfProducer.get(producerId); row != NONE; row = rows.getInt(row, PRODUCER_NEXT)) {
             visitor.accept(row);
         }
     }
 
-    /** Visits the partitions that have some, ended or not, in no particular order. The visitor must not change the table. */
+    /**
+     * Visits the partitions that have transactions, ended or not, in no particular order. The visitor must not change
+     * the table.
+     */
     void forEachPartition(IntConsumer visitor) {
         firstOfPartition.forEachInt((partition, row) -> visitor.accept(partition));
     }
 
-    /** Visits all that have not ended, in no particular order. */
+    /** Visits all transactions that have not ended, in no particular order. */
     void forEachOpen(IntConsumer visitor) {
         for (int row = 0; row < limit; row++) {
             if (partition(row) != NONE && !hasEnded(row)) {

@@ -1,6 +1,6 @@
 package io.braid.log.table;
 
-/** Bytes of a partition's row in the heap. */
+/** The byte layout of a partition's row on the heap. */
 final class PartitionRow {
     static final int ID_MSB = 0;
     static final int ID_LSB = 8;
@@ -12,13 +12,13 @@ final class PartitionRow {
     static final int SIZE_BYTES = 36;
     static final int NEWEST_SEGMENT = 44;
     static final int NEWEST_ACTIVE_ROW = 48;
-    /** Root of the tree of its producers. */
+    /** The root of the partition's producer tree. */
     static final int PRODUCERS = 52;
-    /** Next row in the bucket; next free row in a free one. */
+    /** The next row in the bucket, or the next free row if this row is free. */
     static final int HASH_NEXT = 56;
-    /** Next row of the topic. */
+    /** The topic's next row. */
     static final int TOPIC_NEXT = 60;
-    /** In the first row of a topic: the first row of the next topic in the bucket. */
+    /** Set in a topic's first row: the first row of the next topic in the bucket. */
     static final int TOPIC_HASH_NEXT = 64;
 
     static final int BYTES = 68;

@@ -17,13 +17,11 @@ import io.braid.log.rows.RowChunks;
 import java.util.function.IntConsumer;
 
 /**
- * The partitions of one shard that hold data or a log start, one row each, without an object per partition.
+ * The partitions of a shard that have data or a log start offset, with one row and no object per partition.
  *
- * <p>{@link #newestSegment} is the ordinal of the segment, active or sealed, that holds the partition's newest batch,
- * -1
- * when none does; {@link #newestActiveRow} is that batch's row in the segment's ActiveIndex and means something only
- * while
- * that index is in memory. So nothing has to be reset when a segment is rolled or sealed. Row numbers are reused after
+ * <p>{@link #newestSegment} is the ordinal of the active or sealed segment that holds the partition's newest batch, or
+ * -1. {@link #newestActiveRow} is that batch's row in the segment's ActiveIndex and is valid only while that index is
+ * in memory, so nothing needs to be reset when a segment is rolled or sealed. Row numbers are reused after
  * {@link #removeTopic}. Owned by the shard thread.
  */
 public final class PartitionTable {
@@ -40,7 +38,7 @@ public final class PartitionTable {
     private int limit;
     private int firstFree = NONE;
 
-    /** The row of a partition, or -1. */
+    /** Returns the row of a partition, or -1. */
     public int find(long idMsb, long idLsb, int partition) {
         int row = byPartition.first(hash(idMsb, idLsb, partition));
         while (row != NONE && !is(row, idMsb, idLsb, partition)) {
@@ -56,9 +54,9 @@ public final class PartitionTable {
     }
 
     /**
-     * The row of a partition; a new row has log start, next offset and size 0, and no newest batch.
+     * Returns the row of a partition, adding it if needed. A new row has zero offsets and size, and no newest batch.
      *
-     * @throws IllegalArgumentException for a negative partition
+     * @throws IllegalArgumentException if the partition is negative
      */
     public int findOrAdd(long idMsb, long idLsb, int partition) {
         int row = find(idMsb, idLsb, partition);
@@ -113,12 +111,12 @@ public final class PartitionTable {
         return row;
     }
 
-    /** Number of partitions. */
+    /** Returns the number of partitions. */
     public int size() {
         return size;
     }
 
-    /** All row numbers, used and free, are below. */
+    /** Returns the exclusive upper bound of all used and free row numbers. */
     public int rowLimit() {
         return limit;
     }
@@ -144,7 +142,7 @@ public final class PartitionTable {
         startsMoved |= offset > 0;
     }
 
-    /** Whether any log start was ever moved: else all partitions begin at 0. */
+    /** Returns whether any log start offset has ever advanced. If not, all partitions start at 0. */
     public boolean startsMoved() {
         return startsMoved;
     }
@@ -157,7 +155,7 @@ public final class PartitionTable {
         rows.setLong(row, NEXT_OFFSET, offset);
     }
 
-    /** Bytes of the live batches, from log start to end, as accounted with {@link #addBytes}. */
+    /** Returns the size of the partition's live batches, as tracked by {@link #addBytes}. */
     public long sizeBytes(int row) {
         return rows.getLong(row, SIZE_BYTES);
     }
@@ -174,7 +172,10 @@ public final class PartitionTable {
         return rows.getInt(row, NEWEST_SEGMENT);
     }
 
-    /** Sets segment and row of the newest batch together: ActiveIndex.add does it; undoing an append restores both. */
+    /**
+     * Sets the segment and row of the newest batch. Called by ActiveIndex.add, and to restore both when an append is
+     * undone.
+     */
     public void setNewest(int row, int segment, int activeRow) {
         rows.setInt(row, NEWEST_SEGMENT, segment);
         rows.setInt(row, NEWEST_ACTIVE_ROW, activeRow);
@@ -188,14 +189,14 @@ public final class PartitionTable {
         rows.setInt(row, PRODUCERS, root);
     }
 
-    /** Whether the row number is in use. */
+    /** Returns whether the row number is in use. */
     public boolean isUsed(int row) {
         return row >= 0 && row < limit && rows.getInt(row, PARTITION) != NONE;
     }
 
     /**
-     * Removes all partitions of a topic. {@code removed} gets each row before it is freed, still readable: pass
-     * {@code producers::removePartition} at least.
+     * Removes all partitions of a topic. {@code removed} receives each row while it is still readable, and must at
+     * least call {@code producers::removePartition}.
      */
     public void removeTopic(long idMsb, long idLsb, IntConsumer removed) {
         int row = firstOfTopic(idMsb, idLsb);
@@ -236,14 +237,14 @@ public final class PartitionTable {
     }
 
     /**
-     * An immutable copy; costs two references per 256 rows, and a copy of such a chunk when the owner next writes to
-     * it.
+     * Returns an immutable snapshot. Costs two references per 256 rows, plus a copy of each chunk that is written
+     * later.
      */
     public PartitionTableSnapshot snapshot() {
         return new PartitionTableSnapshot(rows.snapshot(), byPartition.snapshot(), size, added, limit);
     }
 
-    /** Bytes of heap in the arrays of this table, exactly. */
+    /** Returns the exact heap size of this table's arrays. */
     public long heapBytes() {
         return rows.heapBytes() + byPartition.heapBytes() + byTopic.heapBytes();
     }
@@ -254,7 +255,7 @@ public final class PartitionTable {
         return (int) (hash ^ (hash >>> 32));
     }
 
-    /** Chains of the partitions in a bucket. */
+    /** The bucket chains of the partition hash table. */
     private final class PartitionLinks implements LinearHash.Rows {
         @Override
         public int hash(int row) {
@@ -273,7 +274,7 @@ public final class PartitionTable {
         }
     }
 
-    /** Chains of the topics in a bucket. */
+    /** The bucket chains of the topic hash table. */
     private final class TopicLinks implements LinearHash.Rows {
         @Override
         public int hash(int row) {

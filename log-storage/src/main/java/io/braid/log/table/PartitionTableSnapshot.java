@@ -3,7 +3,7 @@ package io.braid.log.table;
 import io.braid.log.rows.RowView;
 import java.util.function.IntConsumer;
 
-/** The rows of a {@link PartitionTable} as they were. Immutable, any thread. Row numbers are those of the table. */
+/** A snapshot of a {@link PartitionTable} with the same row numbers. Immutable and thread-safe. */
 public final class PartitionTableSnapshot {
     private final RowView rows;
     private final LinearHash.Buckets byPartition;
@@ -19,17 +19,17 @@ public final class PartitionTableSnapshot {
         this.limit = limit;
     }
 
-    /** Number of partitions. */
+    /** Returns the number of partitions. */
     public int size() {
         return size;
     }
 
-    /** Number of partitions that there were ever: the same as before when none is new. */
+    /** Returns the number of partitions ever added, which changes only if there is a new one. */
     public long added() {
         return added;
     }
 
-    /** The row of a partition, or -1. */
+    /** Returns the row of a partition, or -1. */
     public int find(long idMsb, long idLsb, int partition) {
         int row = byPartition.first(PartitionTable.hash(idMsb, idLsb, partition));
         while (row >= 0 && !is(row, idMsb, idLsb, partition)) {

@@ -4,7 +4,7 @@ import io.braid.log.rows.RowView;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 
-/** Bytes of a producer's row in the heap. */
+/** The byte layout of a producer's row on the heap. */
 final class ProducerRow {
     static final int PRODUCER_ID = 0;
     static final int EPOCH = 8;
@@ -12,9 +12,9 @@ final class ProducerRow {
     static final int LAST_OFFSET = 14;
     static final int LAST_OFFSET_DELTA = 22;
     static final int TIMESTAMP = 26;
-    /** Subtree of smaller producer ids; next free row in a free one. */
+    /** The subtree of smaller producer ids, or the next free row if this row is free. */
     static final int LEFT = 34;
-    /** Subtree of greater producer ids. */
+    /** The subtree of larger producer ids. */
     static final int RIGHT = 38;
 
     static final int BYTES = 42;
@@ -41,7 +41,7 @@ final class ProducerRow {
         }
     }
 
-    /** Visits the {@code max} greatest producer ids of a partition's tree, the greatest first. */
+    /** Visits the {@code max} highest producer ids of a partition's tree in descending order. */
     static void forGreatest(RowView rows, int root, int max, IntConsumer visitor) {
         int[] path = new int[32];
         int depth = 0;

@@ -4,9 +4,8 @@ import io.braid.log.rows.RowView;
 import java.util.function.IntConsumer;
 
 /**
- * The rows of a {@link ProducerTable} as they were; belongs to the {@link PartitionTableSnapshot} taken with it.
- * Immutable, any
- * thread.
+ * A snapshot of a {@link ProducerTable}, valid with the {@link PartitionTableSnapshot} taken at the same time.
+ * Immutable and thread-safe.
  */
 public final class ProducerSnapshot {
     private final RowView rows;
@@ -17,7 +16,7 @@ public final class ProducerSnapshot {
         this.size = size;
     }
 
-    /** Number of producers, of all partitions. */
+    /** Returns the number of producers across all partitions. */
     public int size() {
         return size;
     }
@@ -28,9 +27,9 @@ public final class ProducerSnapshot {
     }
 
     /**
-     * Visits the {@code max} greatest producer ids of a partition, the greatest first.
+     * Visits the {@code max} highest producer ids of a partition in descending order.
      *
-     * @param tree from {@link ProducerTable#tree}, asked for when this snapshot was taken
+     * @param tree the result of {@link ProducerTable#tree} at the time of this snapshot
      */
     public void forGreatest(int tree, int max, IntConsumer visitor) {
         ProducerRow.forGreatest(rows, tree, max, visitor);

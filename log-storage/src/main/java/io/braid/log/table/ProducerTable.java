@@ -16,18 +16,18 @@ import java.util.Arrays;
 import java.util.function.IntConsumer;
 
 /**
- * What idempotence needs to know of each producer of each partition: its epoch and its newest batch. Earlier batches
- * are
- * found through the index.
+ * The idempotence state of each producer in each partition: its epoch and its newest batch. Earlier batches are found
+ * through the index.
  *
- * <p>The rows of a partition form a treap by producer id (Seidel and Aragon 1996; the priority is a hash of the id),
- * so that neither a
- * partition with very many producers nor a client that invents ids makes a lookup slow. Owned by the shard thread.
+ * <p>A partition's rows form a treap keyed by producer id (Seidel and Aragon 1996), with a hash of the id as the
+ * priority. Lookups therefore stay fast for partitions with very many producers and for clients that choose adversarial
+ * ids. Owned by the shard thread.
  */
 public final class ProducerTable {
     private static final int NONE = -1;
     /**
-     * What one row put above the cap may cost: rows evicted; for each, partitions looked at, and partitions sampled.
+     * Bounds on the work of one insertion above the limit: rows evicted and, per eviction, partitions visited and
+     * sampled.
      */
     private static final int EVICTIONS = 2;
 
@@ -43,14 +43,16 @@ public final class ProducerTable {
     private int size;
     private int limit;
     private int firstFree = NONE;
-    /** Partition row at which the search for idle producers goes on. */
+    /** The partition row at which the search for idle producers resumes. */
     private int hand;
 
     /**
-     * @param partitions the table whose rows the producers belong to
-     * @param maxBytes heap bytes above which idle rows are evicted: the oldest by timestamp of a sample, never the
-     *     row just put
-     * @param seed any number that clients cannot guess: it shapes the trees
+     * Creates an empty table.
+     *
+     * @param partitions the table of the partitions that the producers belong to
+     * @param maxBytes the heap limit above which idle rows are evicted; the victim is the oldest of a sample, never
+     *     the row just added
+     * @param seed a number that clients cannot guess; it determines the shape of the trees
      */
     public ProducerTable(PartitionTable partitions, long maxBytes, long seed) {
         this.partitions = partitions;
@@ -58,7 +60,7 @@ public final class ProducerTable {
         this.seed = seed;
     }
 
-    /** The row of a producer in a partition, or -1. A row number is good until the next put or removal. */
+    /** Returns the row of a producer in a partition, or -1. A row number is valid until the next put or removal. */
     public int find(int partitionRow, long producerId) {
         int row = partitions.producers(partitionRow);
         while (row != NONE && producerId(row) != producerId) {
@@ -76,11 +78,11 @@ public final class ProducerTable {
     }
 
     /**
-     * Adds or replaces a producer's state; returns its row.
+     * Adds or replaces a producer's state and returns its row.
      *
-     * @param lastOffset of the producer's newest batch, inclusive
-     * @param lastOffsetDelta of that batch: its base offset is {@code lastOffset - lastOffsetDelta}
-     * @param timestampMs what expiry goes by
+     * @param lastOffset the last offset of the producer's newest batch
+     * @param lastOffsetDelta that batch's delta; its base offset is {@code lastOffset - lastOffsetDelta}
+     * @param timestampMs the time used for expiration
      */
     public int put(
             int partitionRow,
@@ -110,10 +112,10 @@ public final class ProducerTable {
     }
 
     /**
-     * Takes in what a stored batch says of its producer, if it has one. A control batch has no sequence: in the producer's epoch that goes on,
-     * in a newer one it begins with 0.
+     * Updates the producer state from a stored batch, if it has a producer id. A control batch has no sequence number:
+     * in the same epoch the sequence continues, and in a newer epoch it restarts at 0.
      *
-     * @param nowMs the state is at least this young, however old the records say they are
+     * @param nowMs the lower bound of the state's timestamp, regardless of record timestamps
      */
     public void onBatch(int partitionRow, ByteBuffer buffer, int at, long nowMs) {
         long producerId = BatchHeader.producerId(buffer, at);
@@ -165,7 +167,7 @@ public final class ProducerTable {
         split(row, producerId, added);
     }
 
-    /** Hangs the smaller ids of a subtree to the left of {@code added}, the greater ones to its right. */
+    /** Splits a subtree into the left (smaller ids) and right (larger ids) children of {@code added}. */
     private void split(int subtree, long producerId, int added) {
         int smaller = added;
         int smallerSide = LEFT;
@@ -188,7 +190,7 @@ public final class ProducerTable {
         rows.setInt(greater, greaterSide, NONE);
     }
 
-    /** Removes one producer (undo of its first append); nothing happens when it is not there. */
+    /** Removes a producer if it exists, for example to undo its first append. */
     public void remove(int partitionRow, long producerId) {
         int parent = NONE;
         int side = LEFT;
@@ -267,12 +269,12 @@ public final class ProducerTable {
         return rows.getInt(row, LAST_SEQUENCE);
     }
 
-    /** Last offset of the newest batch, inclusive. */
+    /** Returns the last offset of the producer's newest batch. */
     public long lastOffset(int row) {
         return rows.getLong(row, LAST_OFFSET);
     }
 
-    /** Offsets of the newest batch minus one: its base offset is {@code lastOffset - lastOffsetDelta}. */
+    /** Returns the last offset delta of the newest batch, whose base offset is {@code lastOffset - lastOffsetDelta}. */
     public int lastOffsetDelta(int row) {
         return rows.getInt(row, LAST_OFFSET_DELTA);
     }
@@ -286,7 +288,7 @@ public final class ProducerTable {
         ProducerRow.forEach(rows.view(), partitions.producers(partitionRow), visitor);
     }
 
-    /** Removes the producers of all partitions whose timestamp is before {@code timestampMs}; returns how many. */
+    /** Removes all producers with a timestamp before {@code timestampMs} and returns their number. */
     public int expireBefore(long timestampMs) {
         int before = size;
         expireBefore(timestampMs, 0, Integer.MAX_VALUE);
@@ -294,10 +296,10 @@ public final class ProducerTable {
     }
 
     /**
-     * As {@link #expireBefore(long)}, in steps: looks at no more than {@code maxRows} partition rows from {@code
-     * fromRow} on.
+     * An incremental version of {@link #expireBefore(long)} that scans at most {@code maxRows} partition rows starting
+     * at {@code fromRow}.
      *
-     * @return the row to go on from, -1 after the last
+     * @return the row to continue from, or -1 after the last row
      */
     public int expireBefore(long timestampMs, int fromRow, int maxRows) {
         int end = (int) Math.min(partitions.rowLimit(), (long) fromRow + maxRows);
@@ -325,10 +327,9 @@ public final class ProducerTable {
     }
 
     /**
-     * Brings the table back under its cap, a bounded step at a time: the oldest row of a sample goes, taken from the
-     * partition just
-     * written and from those the hand comes by. Where producers are so rare that the hand meets none, they are few
-     * beside the partitions.
+     * Shrinks the table toward its limit with bounded work. Evicts the oldest row of a sample from the partition just
+     * written and from the partitions that the clock hand passes. If the hand finds no producers, they are few compared
+     * with the partitions.
      */
     private void evict(int partitionRow, int justPut) {
         for (int round = 0; round < EVICTIONS && size > maxRows; round++) {
@@ -353,7 +354,10 @@ public final class ProducerTable {
         }
     }
 
-    /** The oldest producer on a few paths through the partition's tree, -1 when it has none but {@code except}. */
+    /**
+     * Returns the oldest producer on a few paths through the partition's tree, or -1 if there is none besides
+     * {@code except}.
+     */
     private int sample(int partitionRow, int except) {
         int oldest = NONE;
         for (int path = 0; path < EVICTION_PATHS; path++) {
@@ -370,22 +374,22 @@ public final class ProducerTable {
         return oldest;
     }
 
-    /** Number of producers, of all partitions. */
+    /** Returns the number of producers across all partitions. */
     public int size() {
         return size;
     }
 
-    /** Bytes of heap in the arrays of this table, exactly; the roots of the trees are in the partitions' rows. */
+    /** Returns the exact heap size of this table's arrays. The tree roots are stored in the partition rows. */
     public long heapBytes() {
         return rows.heapBytes();
     }
 
-    /** Where a partition's producers begin, for {@link ProducerSnapshot#forGreatest}. */
+    /** Returns the root of a partition's producer tree, for {@link ProducerSnapshot#forGreatest}. */
     public int tree(int partitionRow) {
         return partitions.producers(partitionRow);
     }
 
-    /** An immutable copy, cheap as {@link PartitionTable#snapshot}; take both together. */
+    /** Returns an immutable snapshot. It is as cheap as {@link PartitionTable#snapshot}; take both together. */
     public ProducerSnapshot snapshot() {
         return new ProducerSnapshot(rows.snapshot(), size);
     }

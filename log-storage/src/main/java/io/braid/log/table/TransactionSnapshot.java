@@ -4,19 +4,22 @@ import java.util.Comparator;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
 
-/** The transactions of a {@link TransactionTable} as they were; belongs to the {@link PartitionTableSnapshot} taken with it. Immutable, any thread. */
+/**
+ * A snapshot of a {@link TransactionTable}, valid with the {@link PartitionTableSnapshot} taken at the same time.
+ * Immutable and thread-safe.
+ */
 public final class TransactionSnapshot {
     public static final TransactionSnapshot EMPTY = new TransactionSnapshot(List.of(), new Int2ObjectHashMap<>());
 
     /** A transaction that is open in a partition. */
     record Open(int partitionRow, long producerId, short epoch, long firstOffset) {}
 
-    /** By partition row, then by first offset. */
+    /** Sorted by partition row and first offset. */
     private final List<Open> open;
 
     private final Int2ObjectHashMap<AbortedRanges> aborted;
 
-    /** Takes the map over. */
+    /** Takes ownership of the map. */
     TransactionSnapshot(List<Open> open, Int2ObjectHashMap<AbortedRanges> aborted) {
         this.open = open.stream()
                 .sorted(Comparator.comparingInt(Open::partitionRow).thenComparingLong(Open::firstOffset))
@@ -33,7 +36,7 @@ public final class TransactionSnapshot {
         return found == null ? AbortedRanges.NONE : found;
     }
 
-    /** Number of aborted transactions of all partitions. */
+    /** Returns the number of aborted transactions across all partitions. */
     long abortedCount() {
         long count = 0;
         for (AbortedRanges ranges : aborted.values()) {
@@ -42,7 +45,7 @@ public final class TransactionSnapshot {
         return count;
     }
 
-    /** Offset of a partition from which on a transaction is open, {@code otherwise} where none is. */
+    /** Returns the first offset of the partition's oldest open transaction, or {@code otherwise} if there is none. */
     public long firstOpen(int partitionRow, long otherwise) {
         int low = 0;
         int high = open.size();

@@ -15,30 +15,30 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 
 /**
- * The transactions of a shard's partitions: which are open, and which were aborted. It is built from nothing but the batches, so a replay builds
- * it again. A partition without transactions takes nothing. Owned by the shard thread.
+ * The open and aborted transactions of a shard's partitions. The table is derived from the batches alone, so a replay
+ * rebuilds it. A partition without transactions uses no memory. Owned by the shard thread.
  *
- * <p>A transaction begins in a partition with the producer's first transactional batch and ends with the control batch. Until that is
- * committed, readers of committed data must not go past its begin.
+ * <p>In a partition, a transaction starts with the producer's first transactional batch and ends with its marker. Until
+ * the marker is committed, {@code read_committed} consumers must not read past the start of the transaction.
  */
 public final class TransactionTable {
-    /** In place of an LSN: the entry is never taken back one by one. */
+    /** Passed instead of an LSN for an entry that will never be undone. */
     public static final long SETTLED = -1;
 
-    /** There is no such offset. */
+    /** Returned when there is no such offset. */
     public static final long NONE = -1;
 
     private final OpenTransactions open = new OpenTransactions();
-    /** Those that have ended, by the LSN of the control batch, until that is committed. */
+    /** Ended transactions by the LSN of their marker, until the marker is committed. */
     private final TreeMap<Long, Integer> ended = new TreeMap<>();
 
     private final Int2ObjectHashMap<AbortedRanges> aborted = new Int2ObjectHashMap<>();
-    /** Partitions whose log start has moved; the newest such entry. */
+    /** The partitions whose log start offset has advanced, and the LSN of the newest such entry. */
     private final IntHashSet moved = new IntHashSet();
 
     private long movedLsn = SETTLED;
 
-    /** One of a partition that is put aside. */
+    /** A saved transaction of a removed partition. */
     private record Saved(
             long producerId, short epoch, long firstOffset, boolean hasEnded, long endLsn, long endOffset) {}
 
@@ -53,12 +53,12 @@ public final class TransactionTable {
         }
     }
 
-    // ---- what the log says
+    // ---- applying entries
 
     /**
-     * Takes a batch in; others than transactional ones change nothing.
+     * Applies a batch. Non-transactional batches have no effect.
      *
-     * @param lsn of its entry, or {@link #SETTLED}
+     * @param lsn the entry's LSN, or {@link #SETTLED}
      */
     public void onBatch(int partitionRow, ByteBuffer buffer, int at, long lsn) {
         if (!BatchHeader.isTransactional(buffer, at)) {
@@ -100,7 +100,7 @@ public final class TransactionTable {
         return otherwise;
     }
 
-    /** A partition's log start has moved: what was aborted before it is of no interest once that is committed. */
+    /** Handles a new log start offset. The aborted transactions before it are dropped once the entry is committed. */
     public void onLogStart(PartitionTable partitions, int partitionRow, long lsn) {
         if (!aborted.containsKey(partitionRow)) {
             return;
@@ -138,7 +138,7 @@ public final class TransactionTable {
         }
     }
 
-    /** Entries below are committed. */
+    /** Marks the entries below the LSN as committed. */
     public void onCommitted(PartitionTable partitions, long lsn) {
         if (!ended.isEmpty()) {
             SortedMap<Long, Integer> committed = ended.headMap(lsn);
@@ -152,9 +152,9 @@ public final class TransactionTable {
     }
 
     /**
-     * Takes the newest batch of a partition back.
+     * Undoes a partition's newest batch.
      *
-     * @param nextOffset that the partition has without it
+     * @param nextOffset the partition's log end offset without that batch
      */
     public void undo(int partitionRow, long nextOffset, long lsn) {
         Integer reopened = ended.remove(lsn);
@@ -172,7 +172,7 @@ public final class TransactionTable {
         }
     }
 
-    /** What there is of a partition; empty for nearly all. */
+    /** Saves a partition's transactions for {@link #restore}. Empty for most partitions. */
     public Optional<Aside> aside(int partitionRow) {
         List<Saved> saved = new ArrayList<>();
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
@@ -188,7 +188,7 @@ public final class TransactionTable {
         return saved.isEmpty() && ranges.isEmpty() ? Optional.empty() : Optional.of(new Aside(saved, ranges));
     }
 
-    /** Takes the removal of a partition back, which may have another row now. */
+    /** Undoes the removal of a partition, which may now have a different row. */
     public void restore(int partitionRow, Aside aside) {
         for (Saved one : aside.open) {
             int row = open.add(partitionRow, one.producerId(), one.epoch(), one.firstOffset());
@@ -200,7 +200,7 @@ public final class TransactionTable {
         replace(partitionRow, aside.aborted);
     }
 
-    /** Forgets a partition: the row may be given to another one. */
+    /** Removes a partition's transactions, so that its row can be reused. */
     public void removePartition(int partitionRow) {
         for (int row = open.first(partitionRow); row >= 0; ) {
             int next = open.next(row);
@@ -216,7 +216,7 @@ public final class TransactionTable {
         moved.remove(partitionRow);
     }
 
-    /** Ends what began before the offset: everything there is known to be stable. */
+    /** Ends the transactions that started before the offset, below which all data is known to be stable. */
     public void settleBelow(int partitionRow, long offset) {
         for (int row = open.first(partitionRow); row >= 0 && open.firstOffset(row) < offset; ) {
             int next = open.next(row);
@@ -228,9 +228,9 @@ public final class TransactionTable {
         }
     }
 
-    // ---- what readers and producers ask
+    // ---- queries for consumers and producers
 
-    /** First offset that readers of committed transactions may not see, given the one that nobody may see. */
+    /** Returns the last stable offset for the given high watermark. */
     public long lastStableOffset(int partitionRow, long highWatermark) {
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
             if (!open.hasEnded(row) || open.endOffset(row) >= highWatermark) {
@@ -240,7 +240,7 @@ public final class TransactionTable {
         return highWatermark;
     }
 
-    /** Whether a transaction has ended in the partition and that is not committed: then readers are about to gain what it held back. */
+    /** Returns whether the partition has an uncommitted marker, so that its last stable offset is about to advance. */
     public boolean isEnding(int partitionRow) {
         for (int row = ended.isEmpty() ? -1 : open.first(partitionRow); row >= 0; row = open.next(row)) {
             if (open.hasEnded(row)) {
@@ -255,23 +255,26 @@ public final class TransactionTable {
         return found == null ? AbortedRanges.NONE : found;
     }
 
-    /** Offset at which a producer's open transaction begins in a partition, {@link #NONE} when it has none. */
+    /** Returns the first offset of a producer's open transaction in a partition, or {@link #NONE}. */
     public long firstOffset(int partitionRow, long producerId) {
         int row = open.find(partitionRow, producerId);
         return row < 0 ? NONE : open.firstOffset(row);
     }
 
-    /** Producer epoch in which an open transaction began; it must be there. */
+    /** Returns the producer epoch in which an open transaction started. The transaction must exist. */
     public short epoch(int partitionRow, long producerId) {
         return open.epoch(open.find(partitionRow, producerId));
     }
 
-    /** Visits the rows of the partitions in which a producer has a transaction open. The visitor must not change the table. */
+    /**
+     * Visits the rows of the partitions in which a producer has an open transaction. The visitor must not change the
+     * table.
+     */
     public void forEachOf(long producerId, IntConsumer partitionRow) {
         open.forEachOf(producerId, row -> partitionRow.accept(open.partition(row)));
     }
 
-    /** Where the open transactions of a partition begin, by producer; immutable. */
+    /** Returns an immutable map from producer id to the first offset of its open transaction in the partition. */
     public Map<Long, Long> openIn(int partitionRow) {
         Map<Long, Long> found = new HashMap<>();
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
@@ -282,34 +285,37 @@ public final class TransactionTable {
         return Map.copyOf(found);
     }
 
-    /** Open transactions of all partitions; one counts once in each. */
+    /** Returns the number of open transactions, counting each once per partition. */
     public int openCount() {
         return open.size() - ended.size();
     }
 
-    /** Gets an open transaction of a partition. */
+    /** Receives open transactions. */
     @FunctionalInterface
     public interface OpenVisitor {
         void visit(int partitionRow, long producerId, short epoch, long firstOffset);
     }
 
-    /** Visits all that are open, in no particular order. */
+    /** Visits all open transactions in no particular order. */
     public void forEachOpen(OpenVisitor visitor) {
         open.forEachOpen(row ->
                 visitor.visit(open.partition(row), open.producerId(row), open.epoch(row), open.firstOffset(row)));
     }
 
-    /** Visits the rows of the partitions in which readers of committed transactions may have to stop before the end. The visitor must not change the table. */
+    /**
+     * Visits the rows of the partitions whose last stable offset may be held back by a transaction. The visitor must
+     * not change the table.
+     */
     public void forEachHeld(IntConsumer partitionRow) {
         open.forEachPartition(partitionRow);
     }
 
-    /** Whether no transaction is open, or was aborted. */
+    /** Returns whether there are no open or aborted transactions. */
     public boolean isEmpty() {
         return open.isEmpty() && aborted.isEmpty();
     }
 
-    /** Bytes of heap, about. */
+    /** Returns the approximate heap size. */
     public long heapBytes() {
         long bytes = open.heapBytes() + 12L * aborted.capacity();
         for (AbortedRanges ranges : aborted.values()) {
@@ -318,7 +324,10 @@ public final class TransactionTable {
         return bytes;
     }
 
-    /** An immutable copy; costs a few bytes for each open transaction of a partition, and each partition with aborted ones. */
+    /**
+     * Returns an immutable snapshot. Costs a few bytes per open transaction and per partition with aborted
+     * transactions.
+     */
     public TransactionSnapshot snapshot() {
         if (isEmpty()) {
             return TransactionSnapshot.EMPTY;
@@ -333,12 +342,12 @@ public final class TransactionTable {
 
     // ---- checkpoints
 
-    /** Of a partition after the other, each by ascending first offset. */
+    /** Must be called partition by partition, in order of first offset. */
     void addOpen(int partitionRow, long producerId, short epoch, long firstOffset) {
         open.add(partitionRow, producerId, epoch, firstOffset);
     }
 
-    /** Of a partition after the other, each by ascending last offset. */
+    /** Must be called partition by partition, in order of last offset. */
     void addAborted(int partitionRow, long producerId, long firstOffset, long lastOffset, long stableOffset) {
         aborted.put(partitionRow, aborted(partitionRow).with(producerId, firstOffset, lastOffset, stableOffset));
     }

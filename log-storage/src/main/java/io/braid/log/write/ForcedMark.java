@@ -10,9 +10,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Remembers in 16 bytes up to where a log was forced: by that, recovery tells damage from an unsynced tail even when nothing
- * was appended after the last force. Not forced itself, as an older mark is still true. Layout, big-endian: int64
- * {@link LogPosition}, uint32 CRC32C of it, uint32 zero. Used by one thread at a time.
+ * A 16-byte file that records how far a log has been flushed. Recovery uses it to distinguish corruption from an
+ * unflushed tail even if nothing was appended after the last flush. The mark itself is not fsynced, because an older
+ * mark is still correct. Layout, big-endian: int64 {@link LogPosition}, uint32 CRC32C of that position, uint32 zero.
+ * Used by one thread at a time.
  */
 public final class ForcedMark implements AutoCloseable {
     private static final int SIZE = 16;
@@ -25,7 +26,7 @@ public final class ForcedMark implements AutoCloseable {
         this.file = file;
     }
 
-    /** The mark, 0 when there is none or it is damaged. */
+    /** Returns the mark, or 0 if it is missing or corrupt. */
     public static long read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return 0;

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Forces a log's files. The shard thread says what was appended and which files are new; any thread forces. Callers
- * that arrive while a force runs wait for it, and share the next one. Thread-safe.
+ * Fsyncs a log's files. The shard thread reports appends and new files, and any thread may flush. Callers that arrive
+ * during an fsync wait for it and share the next one. Thread-safe.
  */
 public final class GroupFlusher implements LogFlusher {
     private final int shard;
@@ -34,7 +34,7 @@ public final class GroupFlusher implements LogFlusher {
     private volatile long forcedPlace;
     private volatile IOException failure;
 
-    /** Where an I/O error goes that makes a directory unusable. */
+    /** Receives I/O errors that make the directory unusable. */
     public interface FailureSink {
         void onFailed(Throwable cause);
     }
@@ -56,7 +56,7 @@ public final class GroupFlusher implements LogFlusher {
         this.mark = new ForcedMark(markFile);
     }
 
-    /** Sets where the log is after recovery or truncation: all of it is on disk. Shard thread. */
+    /** Resets the position after recovery or truncation, when the entire log is on disk. Shard thread only. */
     public void reset(long nextLsn, long place) {
         synchronized (forcing) {
             synchronized (dirty) {
@@ -70,7 +70,7 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    /** Entries from {@code lsn} on are void. Shard thread. */
+    /** Records a truncation to {@code lsn}. Shard thread only. */
     public void onTruncated(long lsn) {
         synchronized (forcing) {
             appendedLsn = lsn;
@@ -78,7 +78,7 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    /** A new file takes appends from now on. Shard thread. */
+    /** Records that appends now go to a new file. Shard thread only. */
     public void onStarted(SegmentFile file, List<Path> changedDirectories) {
         synchronized (dirty) {
             onComplete();
@@ -87,14 +87,14 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    /** The active file takes no more appends. Shard thread. */
+    /** Records that the active file receives no more appends. Shard thread only. */
     public void onComplete() {
         synchronized (dirty) {
             dirty.forEach(file -> file.complete = true);
         }
     }
 
-    /** Everything below {@code nextLsn} is in the page cache. Shard thread. */
+    /** Records that all entries below {@code nextLsn} are in the page cache. Shard thread only. */
     public void onAppended(long nextLsn, long place, long bytes) {
         appendedPlace = place;
         totalBytes += bytes;
@@ -106,12 +106,12 @@ public final class GroupFlusher implements LogFlusher {
         return flushedLsn;
     }
 
-    /** A {@link LogPosition} below which all is on disk. */
+    /** Returns the {@link LogPosition} below which the log is on disk. */
     public long forcedPlace() {
         return forcedPlace;
     }
 
-    /** Bytes appended since the log was opened. */
+    /** Returns the number of bytes appended since the log was opened. */
     public long appendedBytes() {
         return appendedBytes;
     }
@@ -128,11 +128,11 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    /** Forces whatever was appended, also when its LSN was forced before. */
+    /** Flushes all appended data, even if its LSN has been flushed before. */
     public long forceNow() throws IOException {
         synchronized (forcing) {
             if (failure != null) {
-                throw new IOException("an earlier force failed", failure);
+                throw new IOException("an earlier fsync failed", failure);
             }
             long lsn = appendedLsn;
             long place = appendedPlace;

@@ -8,26 +8,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Writes zeros to the file of the active segment ahead of what is appended, in chunks, so that appends find their pages made. One write of
- * a chunk makes few large folios where appends would make many small ones, by a page fault or a write each: that halves the processor time
- * of an append, and most of the rest is a background thread's (decision 0023).
+ * Writes chunks of zeros ahead of the active segment's end, so that appends find their pages already allocated. Writing
+ * a chunk creates a few large folios, whereas appends would create many small ones, each through a page fault or write.
+ * This halves the CPU time of an append and moves most of the rest to a background thread (decision 0023).
  *
- * <p>Zeros must never come upon entries. The owner writes only below {@link ActiveFile#made}, and only the holder of the file's lock writes above it. Where the background is late the owner makes the chunk itself. A log that grows slowly is left out: what is made ahead
- * is forced with the rest. The owner asks; any thread does the work.
+ * <p>Zeros must never overwrite entries. The owner writes only below {@link ActiveFile#made}, and only the holder of
+ * the file's lock writes above it. If the background thread is late, the owner writes the chunk itself. Slowly growing
+ * logs are skipped, because the zeros are fsynced with the rest of the file. The owner requests the work, and any
+ * thread may run it.
  */
 public final class PagesAhead {
-    /** A folio of the page cache can be so large, and one fault maps it. */
+    /** The size of a large page cache folio, which a single fault maps. */
     static final int CHUNK_BYTES = 128 << 10;
 
-    /** What is made beyond the last append; asked for when less than half of it is left. */
+    /** How far beyond the last append pages are prepared. More are requested when less than half remains. */
     private static final long AHEAD_BYTES = 1 << 20;
 
-    /** Beyond the end of a document Chronicle may write so much of its own. */
+    /** The number of bytes that Chronicle may write beyond the end of a document. */
     static final int SLACK_BYTES = 64 << 10;
 
     private static final long PAGE_BYTES = 4096;
 
-    /** Half of what is made ahead must be used up within this time for more to be made. */
+    /** More pages are prepared only if half of the prepared range was used within this time. */
     private static final long FAST_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final ByteBuffer ZEROS =
@@ -41,12 +43,16 @@ public final class PagesAhead {
 
     private record Request(ActiveFile file, long to) {}
 
-    /** @param enabled false where each append is forced: with large folios a force writes whole ones */
+    /**
+     * Creates an instance.
+     *
+     * @param enabled false if every append is fsynced, because an fsync writes entire folios
+     */
     public PagesAhead(boolean enabled) {
         this.enabled = enabled;
     }
 
-    /** Goes on with another file, which has space for so much. Owner. */
+    /** Switches to a new file with {@code bytes} of allocated space. Owner only. */
     void start(FileChannel channel, long bytes) {
         leave();
         if (enabled) {
@@ -56,21 +62,27 @@ public final class PagesAhead {
         }
     }
 
-    /** Nothing is written to the file any more when this returns. Owner. */
+    /** Stops using the file. No zeros are written to it after this returns. Owner only. */
     void leave() {
         file.leave();
         file = ActiveFile.NONE;
         due.set(null);
     }
 
-    /** Before a document is written in one go: that makes large folios itself. It ends at or before a position. Owner. */
+    /**
+     * Called before a document that ends at or before the position is written with one system call, which creates large
+     * folios itself. Owner only.
+     */
     void beforeWrite(long endPosition) {
         if (endPosition + SLACK_BYTES > file.made) {
             file.skipTo((endPosition + SLACK_BYTES + PAGE_BYTES - 1) & -PAGE_BYTES);
         }
     }
 
-    /** Before a document is copied that ends at or before a position. Owner; waits while a chunk is being made that it needs. */
+    /**
+     * Called before a document that ends at or before the position is copied into the mapping. Waits if a chunk that it
+     * needs is being written. Owner only.
+     */
     void beforeCopy(long endPosition) {
         long needed = endPosition + SLACK_BYTES;
         if (needed + AHEAD_BYTES / 2 > asked && file != ActiveFile.NONE) {
@@ -97,7 +109,7 @@ public final class PagesAhead {
         }
     }
 
-    /** The work that is due. Any thread may run it, also after the file was left: then nothing happens. */
+    /** Returns the pending task, if any. Any thread may run it; after {@link #leave}, it does nothing. */
     public Optional<Runnable> take() {
         Request request = due.getAndSet(null);
         return request == null
@@ -105,13 +117,13 @@ public final class PagesAhead {
                 : Optional.of(() -> request.file().makeTo(request.to()));
     }
 
-    /** A file that is written to. Thread-safe. */
+    /** The active segment's file. Thread-safe. */
     private static final class ActiveFile {
         static final ActiveFile NONE = new ActiveFile(null, 0);
 
         private final FileChannel channel;
         private final long bytes;
-        /** Below it nobody writes zeros any more. Grows under the lock. */
+        /** No zeros are written below this position. It increases only under the lock. */
         private volatile long made;
 
         ActiveFile(FileChannel channel, long bytes) {
@@ -120,7 +132,7 @@ public final class PagesAhead {
             this.made = channel == null ? Long.MAX_VALUE : 0;
         }
 
-        /** Leaves pages to be made by faults. */
+        /** Skips ahead, leaving the pages to be allocated by page faults. */
         synchronized void skipTo(long to) {
             made = Math.max(made, to);
         }
@@ -129,7 +141,7 @@ public final class PagesAhead {
             made = Long.MAX_VALUE;
         }
 
-        /** One chunk at a time, so that the owner does not wait for more. */
+        /** Writes one chunk per lock acquisition, so that the owner waits for at most one. */
         void makeTo(long to) {
             while (made < Math.min(to, bytes)) {
                 makeChunk(to);
@@ -149,7 +161,7 @@ public final class PagesAhead {
                 }
                 made = end;
             } catch (IOException e) {
-                made = Long.MAX_VALUE; // whoever appends next is told, if it fails too
+                made = Long.MAX_VALUE; // the next append reports the error if it fails too
             }
         }
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Makes the file of the next segment ahead of time, so that no append waits for it. The shard thread asks for a file and takes it; a
- * background thread makes it, one at a time.
+ * Creates the next segment's file ahead of time, so that no append waits for it. The shard thread requests and claims
+ * the files; a background thread creates them, one at a time.
  */
 public final class SegmentPreallocator {
     private static final long FULL_DISK_BACKOFF_MS = 1000;
@@ -20,29 +20,29 @@ public final class SegmentPreallocator {
     private final DirectoryState directory;
     private final AtomicReference<Ready> ready = new AtomicReference<>();
     private final AtomicInteger made = new AtomicInteger();
-    /** Work handed out before the last {@link #stop} does nothing any more. */
+    /** Incremented by {@link #stop}, which cancels the tasks handed out earlier. */
     private final AtomicInteger round = new AtomicInteger();
 
-    private volatile long notBeforeMs; // a full disk is not asked again at once
+    private volatile long notBeforeMs; // backoff after a full disk
     private volatile boolean working;
     private volatile boolean stopped;
 
-    /** A preallocated file under a name that Chronicle does not look for. */
+    /** A preallocated file with a name that Chronicle ignores. */
     private record Ready(Path file, Path queue, long bytes) {}
 
-    /** A file to be made for Chronicle's directory {@code queue}. */
+    /** A file to create for the Chronicle directory {@code queue}. */
     public record NextFile(Path queue, long bytes) {}
 
     public SegmentPreallocator(DirectoryState directory) {
         this.directory = directory;
     }
 
-    /** Begins after recovery, or again after {@link #stop}. */
+    /** Starts after recovery, or restarts after {@link #stop}. */
     public void start() {
         stopped = false;
     }
 
-    /** Removes the file that nobody has taken. */
+    /** Cancels pending tasks and deletes any unclaimed file. */
     public void stop() throws IOException {
         stopped = true;
         round.incrementAndGet();
@@ -52,12 +52,12 @@ public final class SegmentPreallocator {
         }
     }
 
-    /** Whether {@link #make} may be asked for a file. */
+    /** Returns whether {@link #make} may be called. */
     public boolean isFree(long nowMs) {
         return !working && nowMs >= notBeforeMs && ready.get() == null && directory.writable();
     }
 
-    /** The work of making a file, for a background thread. */
+    /** Returns a background task that creates the file. */
     public Runnable make(NextFile next, long nowMs) {
         working = true;
         int asked = round.get();
@@ -86,10 +86,10 @@ public final class SegmentPreallocator {
     }
 
     /**
-     * Puts a file of at least {@code bytes} where Chronicle takes it for {@code ordinal}: the one made ahead, or one made now.
-     * Shard thread.
+     * Provides a file of at least {@code bytes} under Chronicle's name for {@code ordinal}, using the preallocated file
+     * or creating one now. Shard thread only.
      *
-     * @return its allocated bytes
+     * @return the file's allocated size
      */
     public long take(Path queue, int ordinal, long bytes) throws IOException {
         Path target = SegmentWriter.preallocatedFile(queue, ordinal);

@@ -24,31 +24,34 @@ import net.openhft.posix.PosixAPI;
 /**
  * Writes documents of entries to the active segment through Chronicle's appender.
  *
- * <p>A small document is copied into Chronicle's mapping, whose pages were made ahead. For a large one the space is only reserved there and
- * the bytes are written at their position by one gathering write, which makes its own; the document becomes visible, as
- * ever, when Chronicle sets its header. Owned by the shard thread.
+ * <p>A small document is copied into Chronicle's mapping, whose pages have been prepared. For a large document, the
+ * space is only reserved in the mapping, and one gathering write stores the bytes and allocates their pages. Either
+ * way, the document becomes visible when Chronicle sets its header. Owned by the shard thread.
  */
 public final class SegmentWriter implements AutoCloseable {
     /**
-     * Newer JVMs do not tell Chronicle the address of a buffer that lies in a shared memory session, which is what Netty's
-     * direct buffers are there: they go through an array. Only small documents are copied at all.
+     * On newer JVMs, Netty's direct buffers belong to a shared memory session and Chronicle cannot get their address,
+     * so they are staged through an array. This affects only small documents, because large ones are not copied.
      */
     private static final boolean STAGE_DIRECT_BUFFERS = Runtime.version().feature() >= 22;
 
-    /** What Chronicle maps at a time; address space only. */
+    /** The size that Chronicle maps at a time. It uses only address space. */
     private static final int BLOCK_BYTES = 4 << 20;
 
-    /** Documents from this size on are written, not copied: where the measured costs cross (decision 0023). */
+    /**
+     * Documents of at least this size are written with a system call instead of copied. This is the measured break-even
+     * point (decision 0023).
+     */
     private static final int WRITE_FROM_BYTES = 64 << 10;
 
-    /** Room left at the end of a file for Chronicle's own index documents and its end mark. */
+    /** The space reserved at the end of a file for Chronicle's index documents and end mark. */
     public static final int TAIL_BYTES = PagesAhead.SLACK_BYTES;
 
-    /** What Chronicle's headers and first index take at the start of a file, generously. */
+    /** An upper bound on the size of Chronicle's headers and first index at the start of a file. */
     public static final int HEAD_BYTES = 32 << 10;
 
     private static final int MADV_RANDOM = 1;
-    /** Before the entries of a document. */
+    /** The size of the frame header that precedes a document's entries. */
     public static final int FRAME_BYTES = 4;
 
     private static final int CREATE_TIMEOUT_MS = 500;
@@ -71,8 +74,10 @@ public final class SegmentWriter implements AutoCloseable {
     private final ByteBuffer padding = ByteBuffer.allocateDirect(EntryHeader.ALIGNMENT);
 
     /**
-     * @param directory Chronicle's own, without any cycle files
-     * @param pagesAhead of the file that is written to
+     * Opens a Chronicle queue.
+     *
+     * @param directory a directory for Chronicle without any cycle files
+     * @param pagesAhead prepares the pages of the active file
      */
     public SegmentWriter(Path directory, int firstSegment, PagesAhead pagesAhead) {
         this.pagesAhead = pagesAhead;
@@ -89,7 +94,10 @@ public final class SegmentWriter implements AutoCloseable {
         this.appender.singleThreadedCheckDisabled(true);
     }
 
-    /** Length of a file of which {@code allocatedBytes} are going to be written, with what Chronicle maps beyond. */
+    /**
+     * Returns the file length for {@code allocatedBytes} of writable space, including the range that Chronicle maps
+     * beyond it.
+     */
     public static long fileBytes(long allocatedBytes) {
         return (allocatedBytes / BLOCK_BYTES + 1) * BLOCK_BYTES + BLOCK_BYTES / 4;
     }
@@ -103,9 +111,10 @@ public final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Goes on in the preallocated file of {@code segment}: Chronicle takes it over and marks the end of the one before.
+     * Switches to the preallocated file of {@code segment}. Chronicle adopts the file and marks the end of the previous
+     * one.
      *
-     * @param allocatedBytes for which the file has space; behind them lies a hole
+     * @param allocatedBytes the allocated size of the file; the rest is a hole
      */
     public SegmentFile start(int segment, long allocatedBytes) throws IOException {
         pagesAhead.leave();
@@ -117,22 +126,22 @@ public final class SegmentWriter implements AutoCloseable {
         return file;
     }
 
-    /** Pages of the file that are about to be written to. */
     public PagesAhead pagesAhead() {
         return pagesAhead;
     }
 
-    /** Where the last document ends; 0 before the first. */
+    /** Returns the end position of the last document, or 0 before the first. */
     public long endPosition() {
         return endPosition;
     }
 
     /**
-     * Writes all entries, which have their LSNs, as one document.
+     * Writes all entries, which must have their LSNs, as one document.
      *
-     * @param forced a {@link LogPosition} below which everything was forced
-     * @return position of the first entry's header; entry i follows at the sum of the {@code entryBytes} before it
-     * @throws IOException the document is not visible
+     * @param forced the {@link LogPosition} below which the log has been flushed
+     * @return the position of the first entry's header; each further entry follows after the {@code entryBytes} of
+     *     its predecessor
+     * @throws IOException if the write failed; the document is not visible
      */
     public long append(EntryBatch entries, int logTag, long forced) throws IOException {
         encodeHeaders(entries, logTag, forced);
@@ -149,7 +158,7 @@ public final class SegmentWriter implements AutoCloseable {
         });
     }
 
-    /** As {@link #append(EntryBatch, int, long)}, for a document of entries that stand ready in a buffer. */
+    /** Like {@link #append(EntryBatch, int, long)}, for a document of already encoded entries. */
     public long append(ReplicatedRun run, int number) throws IOException {
         return writeDocument(run.documentBytes(number), new Content() {
             @Override
@@ -164,12 +173,12 @@ public final class SegmentWriter implements AutoCloseable {
         });
     }
 
-    /** What goes into a document. */
+    /** The content of a document. */
     private interface Content {
-        /** Copies it to the write position, and moves that behind it. */
+        /** Copies the content to the write position and advances that position. */
         void copy(Bytes<?> target);
 
-        /** Writes it to a position of the file. */
+        /** Writes the content at a position in the file. */
         void writeAt(long start) throws IOException;
     }
 
@@ -206,8 +215,8 @@ public final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Tells the kernel not to read around a fault in a newly mapped block: with a large readahead it would allocate and zero
-     * megabytes that are about to be written anyway.
+     * Disables read-around for faults in a newly mapped block. With a large readahead, the kernel would allocate and
+     * zero megabytes that are about to be overwritten.
      */
     private void adviseRandom(BytesStore<?, ?> mapped) {
         if (mapped != advised) {
@@ -216,7 +225,7 @@ public final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Chronicle rolls when a document is opened; one that is rolled back leaves only the new file behind. */
+    /** Chronicle rolls when a document is opened, so opening one and rolling it back leaves only the new file. */
     private void rollNow() {
         DocumentContext document = appender.writingDocument();
         document.rollbackOnClose();
@@ -274,7 +283,7 @@ public final class SegmentWriter implements AutoCloseable {
             from.get(index, staging, 0, length);
             bytes.write(at, staging, 0, length);
         } else if (from.hasArray()) {
-            // Chronicle takes a buffer for the whole of its array.
+            // Chronicle would ignore the buffer's array offset.
             bytes.write(at, from.array(), from.arrayOffset() + index, length);
         } else if (length > 0) {
             bytes.write(at, from, index, length);
@@ -318,7 +327,7 @@ public final class SegmentWriter implements AutoCloseable {
         Arrays.fill(gathered, 0, n, null);
     }
 
-    /** Scratch of an entry: up to 3 zeros that end the entry before it, then its header. */
+    /** Allocates scratch space for each entry: up to 3 zeros that pad the previous entry, followed by the header. */
     private void reserve(int entries) {
         if (headerSlices.length >= entries) {
             return;
@@ -332,7 +341,7 @@ public final class SegmentWriter implements AutoCloseable {
         gathered = new ByteBuffer[Math.max(gathered.length, 2 * capacity + 1)];
     }
 
-    /** Lets go of the files; writes nothing. */
+    /** Releases the files without writing anything. */
     @Override
     public void close() {
         pagesAhead.leave();

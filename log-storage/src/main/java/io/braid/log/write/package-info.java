@@ -1,5 +1,5 @@
 /**
- * How entries get to the disk: {@link io.braid.log.write.SegmentWriter} appends them through Chronicle Queue, to files and pages that were made
- * ahead, and {@link io.braid.log.write.GroupFlusher} forces them. For the log only.
+ * The write path: {@link io.braid.log.write.SegmentWriter} appends entries through Chronicle Queue to preallocated
+ * files and pages, and {@link io.braid.log.write.GroupFlusher} fsyncs them. Internal to this module.
  */
 package io.braid.log.write;
