@@ -132,8 +132,8 @@ public final class LogDirectory implements AutoCloseable {
                     file + " is corrupt; restore it, or remove it to assign the directory a new id");
         }
         if (!version.equals(String.valueOf(VERSION))) {
-            throw new LogDirectoryException(
-                    "log directory " + dir + " has format version " + version + ", but this node supports only version " + VERSION);
+            throw new LogDirectoryException("log directory " + dir + " has format version " + version
+                    + ", but this node supports only version " + VERSION);
         }
         try {
             return Uuid.fromString(id);

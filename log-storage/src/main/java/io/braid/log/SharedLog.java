@@ -354,8 +354,8 @@ public final class SharedLog implements AutoCloseable {
         lifecycle.checkOpen();
         long committed = applier.commitLsn();
         if (lsn < Math.min(committed, nextLsn()) || lsn > nextLsn()) {
-            throw new IllegalArgumentException(
-                    "cannot truncate to " + lsn + ": the commit LSN is " + committed + " and the next LSN is " + nextLsn());
+            throw new IllegalArgumentException("cannot truncate to " + lsn + ": the commit LSN is " + committed
+                    + " and the next LSN is " + nextLsn());
         }
         if (lsn == nextLsn()) {
             return;

@@ -30,7 +30,10 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that compaction removes the traces of transactions, and that {@code read_committed} consumers cannot tell. */
+/**
+ * Checks that compaction removes aborted records and markers without changing what {@code read_committed} consumers
+ * see.
+ */
 class AbortMarkersTest extends CompactedLog {
     private static final long DELETE_RETENTION_MS = 500;
 
@@ -97,7 +100,7 @@ class AbortMarkersTest extends CompactedLog {
     }
 
     @Test
-    void aCheckpointFromBeforeTheCompactionDoesNotHideCommittedRecords() {
+    void checkpointFromBeforeCompactionDoesNotHideCommittedRecords() {
         abortThenCommit();
         log.reopen();
         log.config = log.config.withCheckpointMinBytes(Long.MAX_VALUE);
@@ -112,7 +115,7 @@ class AbortMarkersTest extends CompactedLog {
     }
 
     @Test
-    void aReaderWithAnOutdatedListOfAbortsMustStartOver() {
+    void readerWithOutdatedAbortListMustRetry() {
         abortThenCommit();
         PartitionView slow = view(0);
 

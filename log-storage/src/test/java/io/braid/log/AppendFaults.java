@@ -21,24 +21,25 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What appends of several sizes cost the thread that makes them, beside plain writes to a file: {@code AppendFaults DIR [bytes ...]} prints a
- * line of JSON for each size and way, each way measured twice in turn. Processor time, page faults (Linux) and percentiles are of the appending
- * thread. Run it with {@code -Xms1g -XX:+AlwaysPreTouch}, as the heap's own pages would be counted; maintenance runs on two threads, as in a
- * node. {@link StorageFiguresTest} runs it too.
+ * Benchmarks the cost of appends of several sizes against plain file writes. {@code AppendFaults DIR [bytes ...]}
+ * prints one JSON line per size and write method, measuring each method twice, alternately. CPU time, page faults
+ * (Linux) and latency percentiles refer to the appending thread. Run it with {@code -Xms1g -XX:+AlwaysPreTouch} so that
+ * heap page faults are not counted. Maintenance runs on two threads, as in a node. {@link StorageFiguresTest} also runs
+ * it.
  */
 final class AppendFaults {
     private static final long DEFAULT_BYTES = 192L << 20;
     private static final int DEFAULT_ROUNDS = 2;
     private static final Path STAT = Path.of("/proc/thread-self/stat");
-    private static final int MINOR_FAULTS = 7; // behind the command's name, from 0
+    private static final int MINOR_FAULTS = 7; // zero-based field index after the command name
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private AppendFaults() {}
 
-    /** A way of writing. */
+    /** A write method. */
     private enum Way {
         LOG,
-        /** The appending thread makes them itself. */
+        /** The appending thread prepares the pages itself. */
         LOG_WITHOUT_PAGES_AHEAD,
         PLAIN_FILE
     }
@@ -52,9 +53,9 @@ final class AppendFaults {
     }
 
     /**
-     * Measures, and prints.
+     * Runs the measurements and prints the results.
      *
-     * @param totalBytes written each time
+     * @param totalBytes the bytes written per measurement
      */
     static void measure(Path directory, long totalBytes, int rounds, int... sizes) throws Exception {
         for (int size : sizes) {
@@ -94,7 +95,7 @@ final class AppendFaults {
                 log.append(entries);
                 figures.took(i, System.nanoTime() - started);
                 if (way == Way.LOG_WITHOUT_PAGES_AHEAD) {
-                    log.log.tail().writer().pagesAhead().take(); // and nobody makes them
+                    log.log.tail().writer().pagesAhead().take(); // discard the task
                 }
                 for (Optional<Runnable> work = log.log.pollMaintenance(log.nowMs);
                         work.isPresent();
@@ -116,7 +117,7 @@ final class AppendFaults {
 
     private static void plain(Path path, int size, long totalBytes) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            // As long as what the log writes for a batch, so that writes begin anywhere in a page as they do there.
+            // Match the size that the log writes per batch, so that writes have the same page alignment.
             ByteBuffer direct = ByteBuffer.allocateDirect(size + SegmentWriter.FRAME_BYTES + EntryHeader.SIZE);
             Figures figures = new Figures(size, totalBytes);
             for (int i = 0; i < figures.appends(); i++) {
@@ -130,7 +131,7 @@ final class AppendFaults {
         }
     }
 
-    /** Of the calling thread, from its construction on. */
+    /** Measurements of the calling thread since this object was created. */
     private static final class Figures {
         private final int size;
         private final long totalBytes;

@@ -8,7 +8,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Makes record batches as a leader appends them: real ones, with base offset and leader epoch set. */
+/** Builds real record batches as a leader appends them, with base offset and leader epoch set. */
 final class Batches {
     private Batches() {}
 
@@ -35,7 +35,7 @@ final class Batches {
         return set(batch.buffer(), baseOffset, leaderEpoch);
     }
 
-    /** A batch of {@code records} records whose values have {@code valueBytes} bytes each, filled from {@code seed}. */
+    /** Builds a batch of {@code records} records with values of {@code valueBytes} bytes derived from {@code seed}. */
     static ByteBuffer filled(long baseOffset, int leaderEpoch, int records, int valueBytes, long seed) {
         SimpleRecord[] filled = new SimpleRecord[records];
         for (int i = 0; i < records; i++) {

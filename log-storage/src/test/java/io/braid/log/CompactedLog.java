@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log with a topic that is compacted, for tests that extend it. */
+/** A base class for tests that need a log with a compacted topic. */
 abstract class CompactedLog {
     static final long COMPACTED = 9;
     static final long NEVER = Long.MAX_VALUE;
@@ -81,7 +81,7 @@ abstract class CompactedLog {
         }
     }
 
-    /** The first scan seals what is written to, the second compacts it. */
+    /** Runs two scans: the first seals the active segment and the second compacts it. */
     CompactionResult compact() {
         scan();
         return scan();

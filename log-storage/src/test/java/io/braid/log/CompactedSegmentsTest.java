@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The files that compaction makes: what they take, how many there are, when they go. */
+/** Checks the size, number and deletion of compacted segments. */
 class CompactedSegmentsTest extends CompactedLog {
     @Test
-    void theFirehoseBesideItIsNotCopied() {
+    void highVolumeTopicInTheSameLogIsNotCopied() {
         long firehose = 0;
         long table = 0;
         long compacted = 0;
@@ -45,7 +45,7 @@ class CompactedSegmentsTest extends CompactedLog {
     }
 
     @Test
-    void segmentsOfCompactedTopicsAloneGiveTheirSpaceBack() {
+    void segmentsWithOnlyCompactedTopicsAreReclaimed() {
         for (int i = 0; i < 400; i++) {
             append(i % 4, record("key" + i % 7, "x".repeat(2000)));
         }
@@ -66,7 +66,7 @@ class CompactedSegmentsTest extends CompactedLog {
     }
 
     @Test
-    void aPartitionMayTakeSeveralFiles() {
+    void partitionMaySpanSeveralFiles() {
         for (int i = 0; i < 200; i++) {
             append(i % 2, record("key" + i, "x".repeat(2000)));
         }
@@ -82,16 +82,16 @@ class CompactedSegmentsTest extends CompactedLog {
         assertThat(records(1)).hasSize(100).contains("100:key1=2");
     }
 
-    /** While a pass is under way, what it has finished counts, and what that replaces goes. */
+    /** Completed segments take effect during a pass, and the segments that they replace are deleted. */
     @Test
-    void aLargePartitionNeedsNoSpaceForASecondCopy() throws IOException {
+    void largePartitionNeedsNoSpaceForASecondCopy() throws IOException {
         Map<String, String> latest = new HashMap<>();
         for (int i = 0; i < 600; i++) {
             String value = i + "x".repeat(2000);
             append(0, record("key" + i % 300, value));
             latest.put("key" + i % 300, value);
         }
-        log.reopen(); // which seals what is written to
+        log.reopen(); // seals the active segment
         log.log.onCommitted(log.log.nextLsn());
         long before = log.log.sizeBytes();
         long[] most = {0};
@@ -127,7 +127,7 @@ class CompactedSegmentsTest extends CompactedLog {
             append(i, record("a", "1"), record("a", "2"));
             compact();
         }
-        scan(); // those that are not needed any more leave the set, then the disk
+        scan(); // obsolete runs are removed from the set first, then from disk
         scan();
         assertThat(log.log.segments().compacted().members()).hasSizeLessThan(8);
         for (int i = 0; i < 60; i++) {
@@ -138,7 +138,7 @@ class CompactedSegmentsTest extends CompactedLog {
     }
 
     @Test
-    void aDeletedTopicsCompactedSegmentsGo() {
+    void compactedSegmentsOfDeletedTopicAreDeleted() {
         append(0, record("a", "1"));
         compact();
         EntryBatch entries = new EntryBatch();
@@ -152,7 +152,7 @@ class CompactedSegmentsTest extends CompactedLog {
     }
 
     @Test
-    void aViewFromBeforeThePassIsNotShortOfRecords() throws IOException {
+    void viewFromBeforeThePassMissesNoRecords() throws IOException {
         for (int i = 0; i < 100; i++) {
             append(0, record("key" + i, "x".repeat(2000)));
         }
@@ -165,7 +165,7 @@ class CompactedSegmentsTest extends CompactedLog {
     }
 
     @Test
-    void aCopyOfTheLogHasTheCompactedSegments() throws Exception {
+    void snapshotIncludesCompactedSegments() throws Exception {
         for (int i = 0; i < 100; i++) {
             append(0, record("key" + i % 10, "x".repeat(2000)));
         }

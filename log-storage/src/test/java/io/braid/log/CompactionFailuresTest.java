@@ -18,19 +18,19 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Passes that are cut short, and damage to what they made. */
+/** Checks interrupted compaction passes and corrupt compacted segments. */
 class CompactionFailuresTest extends CompactedLog {
     private final Random random = new Random(1);
 
     @Test
-    void aCrashBetweenAnyTwoFileOperationsOfAPassLosesNothing() throws IOException {
+    void crashBetweenAnyTwoFileOperationsOfAPassLosesNothing() throws IOException {
         Map<String, String> latest = new HashMap<>();
         for (int i = 0; i < 150; i++) {
             append(0, record("key" + i % 75, i + "x".repeat(2000)));
             append(1, record("key" + i % 75, i + "x".repeat(100)));
             latest.put("key" + i % 75, i + "x".repeat(2000));
         }
-        log.reopen(); // without the large sparse file of the segment that is written to
+        log.reopen(); // avoids copying the active segment's large sparse file
         List<Path> copies = new ArrayList<>();
         log.log.manifest().fileStep(() -> {
             Path copy = root.resolve("crash-" + copies.size());
@@ -57,9 +57,9 @@ class CompactionFailuresTest extends CompactedLog {
         log = whole;
     }
 
-    /** Retention by size goes by it. */
+    /** Size-based retention depends on the partition size. */
     @Test
-    void aPartitionHasTheRightSizeAfterAPassThatBrokeOff() throws IOException {
+    void partitionSizeIsCorrectAfterInterruptedPass() throws IOException {
         for (int i = 0; i < 300; i++) {
             append(0, record(i % 2 == 0 ? "key" + i : "same", i + "x".repeat(2000)));
         }
@@ -90,7 +90,7 @@ class CompactionFailuresTest extends CompactedLog {
     }
 
     @Test
-    void aPassThatIsStoppedLeavesNothingBehind() {
+    void stoppedPassLeavesNoFiles() {
         append(0, record("a", "1"));
         scan();
         log.log.onCommitted(log.log.nextLsn());
@@ -110,7 +110,7 @@ class CompactionFailuresTest extends CompactedLog {
     }
 
     @Test
-    void lostAndDamagedIndexesAreRebuiltAndLostSegmentsReported() throws IOException {
+    void missingAndCorruptIndexesAreRebuiltAndMissingSegmentsReported() throws IOException {
         for (int i = 0; i < 200; i++) {
             append(i % 2, record("key" + i, "x".repeat(2000)));
         }
@@ -126,10 +126,10 @@ class CompactionFailuresTest extends CompactedLog {
         }
         log.damaged = true;
         log.open();
-        assertThatThrownBy(() -> records(0)).hasMessageContaining("wrong checksum");
-        assertThatThrownBy(() -> records(1)).hasMessageContaining("wrong checksum");
+        assertThatThrownBy(() -> records(0)).hasMessageContaining("checksum mismatch");
+        assertThatThrownBy(() -> records(1)).hasMessageContaining("checksum mismatch");
         while (log.events.damages.size() < files.size()) {
-            log.maintain(); // the index that a lookup came upon is written anew
+            log.maintain(); // rebuilds the corrupt index that a lookup found
             for (Segment segment : log.log.segments().withCompacted()) {
                 try {
                     segment.index().verify();

@@ -38,8 +38,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two compacted topics beside an ordinary one in a log, through random appends, tombstones, moves of log starts, deletions,
- * truncations, restarts, kills, rewriting, and crashes between any two file operations of a pass: the latest value of each key survives, and no offset moves.
+ * Runs two compacted topics and an ordinary topic through random appends, tombstones, log start advances, deletions,
+ * truncations, restarts, kills, rewrites, and crashes between any two file operations of a pass. The latest value of
+ * each key must survive, and no offset may change.
  */
 class CompactionModelTest {
     private static final long ORDINARY = 1;
@@ -58,7 +59,7 @@ class CompactionModelTest {
     private long topics = 3;
     private Map<String, Model> models = new TreeMap<>();
 
-    /** A partition as it must be. */
+    /** The expected state of a partition. */
     private static final class Model {
         final long topic;
         final int partition;
@@ -102,7 +103,7 @@ class CompactionModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void theLatestValueOfEachKeySurvivesAndNoOffsetMoves(long seed) throws IOException {
+    void latestValueOfEachKeySurvivesAndOffsetsDoNotChange(long seed) throws IOException {
         random = new Random(seed);
         log = new LogFixture(
                 root.resolve("0"),
@@ -214,7 +215,7 @@ class CompactionModelTest {
         commit();
     }
 
-    /** Ends the older of the two compacted topics; a new one takes its place. */
+    /** Deletes the older of the two compacted topics and creates a new one. */
     private void deleteTopic() {
         long topic = topics - 1;
         EntryBatch entries = new EntryBatch();
@@ -225,7 +226,7 @@ class CompactionModelTest {
         commit();
     }
 
-    /** Appends what is not committed, may look at it for compaction, and takes it back. */
+    /** Appends uncommitted entries, possibly scans them for compaction, and truncates them. */
     private void truncate() throws IOException {
         commit();
         Map<String, Model> before = new TreeMap<>();
@@ -265,8 +266,8 @@ class CompactionModelTest {
     }
 
     /**
-     * Runs a scan and the maintenance after it; the process dies at a change of the file system, if it comes to so many. A scan notices that, as whatever
-     * follows fails.
+     * Runs a scan and the subsequent maintenance, simulating a crash after the given number of file system changes. The
+     * scan notices the crash because every later change fails.
      */
     private void compact(int crashAfter) throws IOException {
         commit();
@@ -294,7 +295,7 @@ class CompactionModelTest {
                 log.log.onCompacted(result);
                 log.maintain();
             } else {
-                log.reopen(); // the result never came to the log
+                log.reopen(); // the log never received the result
                 commit();
             }
         } catch (IOException e) {
@@ -344,7 +345,9 @@ class CompactionModelTest {
         checkProducers(row, model);
     }
 
-    /** All records from the log start on; batches follow one another and reach the end. */
+    /**
+     * Reads all records from the log start offset, checking that the batches are in order and reach the log end offset.
+     */
     private List<Record> read(PartitionView view, Model model) throws IOException {
         List<Record> records = new ArrayList<>();
         ByteBuffer bytes = ByteBuffer.wrap(log.readAll(view));
@@ -380,7 +383,8 @@ class CompactionModelTest {
                 .filter(record -> record.timestamp() == greatest)
                 .map(Record::offset)
                 .findFirst();
-        if (model.logStart == 0) { // else a record before it may have the greatest timestamp of its batch
+        if (model.logStart
+                == 0) { // otherwise a record before the log start offset may have its batch's highest timestamp
             assertThat(view.maxTimestamp(Long.MAX_VALUE).map(OffsetAndTimestamp::offset))
                     .isEqualTo(newest);
         }

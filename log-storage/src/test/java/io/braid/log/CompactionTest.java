@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which records of a compacted topic survive, and how they are found. */
+/** Checks which records of a compacted topic survive and that they can be read. */
 class CompactionTest extends CompactedLog {
     @Test
-    void aScanThatSealsAsksForTheNextWhichCompacts() {
+    void scanThatSealsRequestsAnotherScanThatCompacts() {
         append(0, new SimpleRecord(1, new byte[] {1}, new byte[] {1}));
         append(0, new SimpleRecord(2, new byte[] {1}, new byte[] {2}));
 
@@ -97,7 +97,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void asksForTheSettingsOfManyTopicsOnlyWhenOneMayBeCompacted() throws IOException {
+    void looksUpSettingsOfManyTopicsOnlyIfOneMayBeCompacted() throws IOException {
         for (int topic = 20; topic < 30; topic++) {
             EntryBatch entries = new EntryBatch();
             entries.addBatch(log.log.partitions().findOrAdd(topic, 1, 0), 0, Batches.of(0, 0, record("a", "1")));
@@ -137,7 +137,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void leavesTheLastOfEachKeyWhereItWas() {
+    void keepsLastRecordOfEachKeyAtItsOffset() {
         append(0, record("a", "1"), record("b", "1"));
         append(0, record("a", "2"));
         append(0, record("c", "1"));
@@ -166,7 +166,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void readsOnBehindWhatIsCompacted() throws IOException {
+    void readContinuesAfterCompactedRange() throws IOException {
         append(0, record("a", "1"));
         append(0, record("a", "2"));
         append(0, record("b", "1"));
@@ -181,7 +181,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void aFetchFromAHoleGetsWhatComesNext() throws IOException {
+    void fetchFromAGapReturnsTheNextBatch() throws IOException {
         for (int i = 0; i < 20; i++) {
             append(0, record("a", "" + i));
         }
@@ -213,7 +213,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void producersGoOnAfterTheirRecordsAreGone() throws IOException {
+    void producersContinueAfterTheirRecordsAreRemoved() throws IOException {
         append(0, Keyed.idempotent(0, 5, (short) 1, 0, record("a", "1"), record("b", "1")));
         append(0, Keyed.idempotent(2, 6, (short) 0, 0, record("a", "2"), record("b", "2")));
         compact();
@@ -251,7 +251,7 @@ class CompactionTest extends CompactedLog {
         append(0, batch);
     }
 
-    /** Records that do not belong to aborted transactions, below where one is open. */
+    /** Returns the records that are not aborted and precede the first open transaction. */
     private List<String> committed() {
         int row = row(0);
         long end = log.log
@@ -298,7 +298,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void aTombstoneOutlivesItsFirstPassByTheRetentionOfDeletes() {
+    void tombstoneOutlivesItsFirstPassByTheDeleteRetention() {
         settings = new TopicCompaction(0, 0, NEVER, 500, 0);
         append(0, record("a", "1"), record("a", null), record("b", "1"));
         compact();
@@ -314,7 +314,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void recordsYoungerThanTheLeastLagStayAndGoLater() {
+    void recordsYoungerThanMinLagAreCompactedLater() {
         settings = new TopicCompaction(0, 100, NEVER, NEVER, 0);
         log.nowMs = 1050;
         append(0, Keyed.record(900, "a", "1"), Keyed.record(900, "a", "2"));
@@ -343,7 +343,7 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
-    void onlyWhatIsCommittedIsLookedAt() {
+    void scansOnlyCommittedEntries() {
         append(0, record("a", "1"));
         append(0, record("a", "2"));
         assertThat(log.log.compactionScan()).isEmpty();

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Power cuts and bit rot, done to copies of a log's files. */
+/** Applies power failures and bit rot to copies of a log's files. */
 class DamageTest {
     @TempDir
     Path temp;
 
-    /** Copies the files, lets {@code damage} at the copy, and opens the log there. */
+    /** Copies the files, applies {@code damage} to the copy, and opens it. */
     private LogFixture crash(LogFixture log, String name, Damage damage) throws IOException {
         Path copy = temp.resolve(name);
         LogFixture.copy(log.path, copy);
@@ -63,7 +63,7 @@ class DamageTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void powerCutLosesOnlyWhatWasNeverForced(long seed) throws IOException {
+    void powerFailureLosesOnlyUnflushedEntries(long seed) throws IOException {
         Random random = new Random(seed);
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
 
@@ -103,7 +103,7 @@ class DamageTest {
     }
 
     @Test
-    void skipsAndReportsDamageInWhatWasForced() throws IOException {
+    void skipsAndReportsCorruptionInFlushedEntries() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             for (int i = 0; i < 10; i++) {
                 log.append(0, 1, 3000);
@@ -113,7 +113,7 @@ class DamageTest {
             try (LogFixture after = crash(log, "rot", files -> zero(active(files), middle, 100))) {
                 assertThat(after.events.damages).hasSize(2);
                 assertThat(after.events.damages.get(0)).startsWith("4..5");
-                assertThat(after.events.damages.get(1)).contains("-0 offsets 4..4 are among what was lost");
+                assertThat(after.events.damages.get(1)).contains("-0 offsets 4..4 were lost");
                 assertThat(offsets(after, 0)).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
                 assertThat(after.log.nextLsn()).isEqualTo(10);
             }
@@ -121,7 +121,7 @@ class DamageTest {
     }
 
     @Test
-    void findsTheWayAcrossAZeroedPage() throws IOException {
+    void recoveryContinuesAfterZeroedPage() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             for (int i = 0; i < 40; i++) {
                 log.append(0, 1, 1000);
@@ -138,7 +138,7 @@ class DamageTest {
     }
 
     @Test
-    void endsTheLogAtTheFirstBadEntryOfTheUnsyncedTail() throws IOException {
+    void logEndsAtFirstInvalidEntryOfUnflushedTail() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             for (int i = 0; i < 5; i++) {
                 log.append(0, 1, 3000);
@@ -158,9 +158,9 @@ class DamageTest {
         }
     }
 
-    /** With no segment left, only the checkpoint tells where the log goes on. */
+    /** With no segment left, only the checkpoint records the log's next LSN. */
     @Test
-    void aTornTailBehindDeletedSegmentsEndsAtTheCheckpoint() throws IOException {
+    void tornTailAfterDeletedSegmentsEndsAtTheCheckpoint() throws IOException {
         LogConfig config = LogFixture.SMALL
                 .withRollMs(10_000)
                 .withRewrite(new RewriteConfig(1, 1L << 40, 0.2, 30_000, 40_000, 3, 1));
@@ -195,8 +195,8 @@ class DamageTest {
     }
 
     @Test
-    void doesNotTakeClientBytesForEntries() throws IOException {
-        // A payload that holds a copy of a real entry, but of another log: its tag differs.
+    void doesNotMistakeClientDataForEntries() throws IOException {
+        // The payload holds a real entry of another log, which has a different tag.
         byte[] foreign;
         try (LogFixture other = new LogFixture(temp.resolve("other"), LogFixture.SMALL)) {
             for (int i = 0; i < 20; i++) {
@@ -220,7 +220,7 @@ class DamageTest {
     }
 
     @Test
-    void rebuildsADamagedIndex() throws IOException {
+    void rebuildsCorruptIndex() throws IOException {
         LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL);
         for (int i = 0; i < 200; i++) {
             log.append(i % 4, 1, 3000);
@@ -239,7 +239,7 @@ class DamageTest {
     }
 
     @Test
-    void neverServesABatchThatTheDiskHasDamaged() throws IOException {
+    void neverServesCorruptBatch() throws IOException {
         LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL);
         log.append(0, 1, 3000);
         log.append(0, 1, 3000);
@@ -262,7 +262,7 @@ class DamageTest {
                 : unsealed.get(unsealed.size() - 1).path();
     }
 
-    /** Where the batch with an offset starts in the active file. */
+    /** Returns the position in the active file of the batch with an offset. */
     private static long position(LogFixture log, long offset) throws IOException {
         return log.log
                 .index()

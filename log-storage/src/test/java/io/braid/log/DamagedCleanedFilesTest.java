@@ -45,9 +45,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * As {@link DamagedFilesTest}, for a log whose segments were rewritten and compacted: each file of cleaning damaged, one at a time. What is
- * served was appended, or came out of a compaction, with these very bytes; what is not served any more is reported, here and by an
- * inspection; and the log takes new data.
+ * Like {@link DamagedFilesTest}, for a log with rewritten and compacted segments. Corrupts each file that cleaning
+ * produced, one at a time. Every batch served must be byte-identical to one that was appended or compacted, both
+ * recovery and inspection must report lost batches, and the log must accept new data.
  */
 class DamagedCleanedFilesTest {
     private static final long KEYED = 9;
@@ -60,7 +60,7 @@ class DamagedCleanedFilesTest {
             .withRewrite(AT_ONCE);
     private static final TopicCompaction EAGER = new TopicCompaction(0, 0, Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
-    /** Sorted segments, and the list of them; {@link DamagedFilesTest} has the others. */
+    /** Sorted segments and the manifest. {@link DamagedFilesTest} covers the other files. */
     private static final List<String> KINDS = List.of("sorted-.*\\.log", "manifest");
 
     private static final int FILES_OF_A_KIND = 6;
@@ -68,10 +68,10 @@ class DamagedCleanedFilesTest {
     @TempDir
     static Path temp;
 
-    /** Every batch that there ever was, by offset, length and checksum. */
+    /** Every batch that ever existed, identified by offset, length and checksum. */
     private static final Set<String> KNOWN = new HashSet<>();
 
-    /** Offsets of the records that are served before any damage. */
+    /** The offsets of the records served before any corruption. */
     private static final Map<PartitionKey, TreeSet<Long>> SERVED = new TreeMap<>();
 
     private static Path origin;
@@ -148,7 +148,7 @@ class DamagedCleanedFilesTest {
                 + crc.getValue();
     }
 
-    /** The first round seals what is written to, the second compacts it. */
+    /** Runs two rounds: the first seals the active segment and the second compacts it. */
     private static void compact(LogFixture log) throws IOException {
         for (int i = 0; i < 2; i++) {
             log.log.onCommitted(log.log.nextLsn());
@@ -173,7 +173,7 @@ class DamagedCleanedFilesTest {
         };
     }
 
-    /** A few files of each kind. */
+    /** Returns a few files of each kind. */
     private static Set<String> files() throws IOException {
         List<String> names = DurableFiles.list(origin.resolve("shards/0")).stream()
                 .map(path -> path.getFileName().toString())
@@ -192,7 +192,7 @@ class DamagedCleanedFilesTest {
     }
 
     @Test
-    void anInspectionReadsRewrittenAndCompactedSegments() throws IOException {
+    void inspectionReadsRewrittenAndCompactedSegments() throws IOException {
         Map<String, Long> live = new TreeMap<>();
         Map<String, Long> entries = new TreeMap<>();
         List<LogProblem> problems = Problems.in(origin);
@@ -234,7 +234,7 @@ class DamagedCleanedFilesTest {
 
     private static void check(LogFixture log, List<LogProblem> problems, Path damaged) {
         missing(log);
-        // Damage inside of an index shows when it is used, is answered with an error, and mended.
+        // Index corruption is detected on first use: the read fails, and the index is then rebuilt.
         log.maintain();
         Missing first = missing(log);
         if (damaged.toString().endsWith(".log")) {
@@ -262,7 +262,7 @@ class DamagedCleanedFilesTest {
 
     private record Missing(int records, int errors) {}
 
-    /** Of what was served before the damage; what is served must be known. */
+    /** Returns the previously served records that are now missing, and checks that every served batch is known. */
     private static Missing missing(LogFixture log) {
         int records = 0;
         int errors = 0;
@@ -277,7 +277,7 @@ class DamagedCleanedFilesTest {
         return new Missing(records, errors);
     }
 
-    /** What a client gets that steps over what it cannot have. */
+    /** The records received by a client that skips unreadable batches. */
     private static final class Found {
         final List<String> batches = new ArrayList<>();
         final TreeSet<Long> offsets = new TreeSet<>();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every file of a log directory, with a bit flipped, truncated, or removed, one at a time: the log opens, or says in one line why
- * not; what it serves is what was written; what is whole is served; and it takes new data.
+ * Flips a bit in, truncates or deletes each file of a log directory, one at a time. The log must either open or fail
+ * with a one-line message. It must serve only data that was written, serve all intact data, and accept new data.
  */
 class DamagedFilesTest {
     private static final int PARTITIONS = 12;
@@ -35,7 +35,7 @@ class DamagedFilesTest {
     @TempDir
     static Path temp;
 
-    /** Batches that were written: partition, base offset, bytes. */
+    /** The written batches by partition and base offset. */
     private static final Map<Integer, TreeMap<Long, byte[]>> WRITTEN = new TreeMap<>();
 
     private static Path stopped;
@@ -75,13 +75,13 @@ class DamagedFilesTest {
     }
 
     @Test
-    void anInspectionFindsNothingWrongWithWholeFiles() throws IOException {
+    void inspectionFindsNoProblemsInIntactFiles() throws IOException {
         assertThat(Problems.in(stopped)).isEmpty();
         assertThat(Problems.in(killed)).isEmpty();
     }
 
     @TestFactory
-    Stream<DynamicTest> afterACleanStop() throws IOException {
+    Stream<DynamicTest> afterCleanShutdown() throws IOException {
         return cases(stopped);
     }
 
@@ -98,10 +98,10 @@ class DamagedFilesTest {
     private static void check(LogFixture log, List<LogProblem> problems, Path damaged) {
         Found first = readAll(log);
         if (first.missing > 0 && !damaged.toString().endsWith(".cq4")) {
-            assertThat(problems).as("problems that an inspection finds").isNotEmpty();
+            assertThat(problems).as("problems found by inspection").isNotEmpty();
         }
         if (isIndex(damaged)) {
-            // Damage inside of an index shows when it is used, is answered with an error, and mended.
+            // Index corruption is detected on first use: the read fails, and the index is then rebuilt.
             log.maintain();
             first = readAll(log);
         }
@@ -158,7 +158,7 @@ class DamagedFilesTest {
 
     private record Found(int missing, int errors) {}
 
-    /** Reads everything, in a way a client would that steps over what it cannot have; all that comes must have been written. */
+    /** Reads everything like a client that skips unreadable batches, and checks that every batch was written. */
     private static Found readAll(LogFixture log) {
         int missing = 0;
         int errors = 0;
@@ -185,7 +185,7 @@ class DamagedFilesTest {
                     long base = BatchHeader.baseOffset(run, at);
                     byte[] was = written.getValue().get(base);
                     if (BatchHeader.leaderEpoch(run, at) == ADDED_EPOCH) {
-                        // Where the end of the log was lost its offsets are given again.
+                        // If the end of the log was lost, its offsets are reused.
                         assertThat(BatchHeader.verifyCrc(run, at, size)).isTrue();
                     } else {
                         assertThat(Arrays.copyOfRange(bytes, at, at + size)).isEqualTo(was);

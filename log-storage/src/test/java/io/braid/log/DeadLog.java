@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.entry.EntryBatch;
 
-/** Logs of which segments have been deleted. */
+/** Builds logs with deleted segments. */
 final class DeadLog {
     private DeadLog() {}
 
-    /** A batch, and an entry in a segment of its own, which has no batch and is deleted: entry 1 is gone, the next is 2. */
+    /**
+     * Appends a batch and then a non-batch entry in a separate segment, which is deleted. Entry 1 is missing and the
+     * next LSN is 2.
+     */
     static void makeAtTheEnd(LogFixture log) {
         log.append(0, 1, 100);
         log.log.rollActive();

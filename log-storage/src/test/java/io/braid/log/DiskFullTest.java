@@ -2,6 +2,7 @@ package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.braid.log.config.LogConfig;
@@ -15,13 +16,14 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file system of 8 MiB. Skipped where a tmpfs cannot be mounted. */
+/** Runs on an 8 MiB file system. Skipped if a tmpfs cannot be mounted. */
 @Timeout(30)
 class DiskFullTest {
     private static final LogConfig CONFIG = LogConfig.defaults().withSegmentBytes(256 << 10, 1 << 20);
@@ -51,7 +53,7 @@ class DiskFullTest {
     }
 
     @Test
-    void refusesBatchesBeforeTheDiskIsFullAndTakesThemAgainWhenThereIsSpace() throws IOException {
+    void rejectsBatchesBeforeTheDiskIsFullAndAcceptsThemOnceSpaceIsFreed() throws IOException {
         try (LogFixture log = new LogFixture(disk.resolve("log"), CONFIG.withMinFreeBytes(2 << 20))) {
             long appended = fill(log);
             assertThat(log.directory.writable()).isFalse();
@@ -74,7 +76,7 @@ class DiskFullTest {
     }
 
     @Test
-    void deletesATopicOnADiskThatIsFullToTheLastByte() throws IOException {
+    void deletesTopicOnCompletelyFullDisk() throws IOException {
         try (LogFixture log = new LogFixture(disk.resolve("log"), CONFIG.withMinFreeBytes(2 << 20))) {
             fill(log);
             Path other = disk.resolve("other");
@@ -85,17 +87,21 @@ class DiskFullTest {
             } catch (IOException full) {
                 assertThat(Files.getFileStore(disk).getUsableSpace()).isLessThan(4096);
             }
-            // The active segment may have room left; what it takes from the reserve is the next one.
+            // The active segment may have room left, so force a new segment, which needs the reserve.
             log.nowMs += CONFIG.rollMs();
             EntryBatch deletion = new EntryBatch();
             deletion.addTopicDeleted(LogFixture.TOPIC, 1, 0);
             log.append(deletion);
             log.maintain();
             assertThat(log.events.deleted).isNotEmpty();
-            LogFixture.await(() -> {
-                log.directory.pollSpace();
-                return log.directory.writable();
-            });
+            // Chronicle unmaps its files, which frees their space, on a background thread.
+            await().atMost(Duration.ofSeconds(10))
+                    .pollInterval(Duration.ofMillis(5))
+                    .pollInSameThread()
+                    .until(() -> {
+                        log.directory.pollSpace();
+                        return log.directory.writable();
+                    });
             log.append(1, 1, 10_000);
             assertThat(log.events.failures).isEmpty();
             Files.delete(other);
@@ -117,12 +123,12 @@ class DiskFullTest {
 
     private static final long OTHER_TOPIC = 8;
 
-    /** Batches of two topics in turn, so that there are both in each segment, until the log refuses. */
+    /** Interleaves batches of two topics, so that each segment holds both, until the log rejects an append. */
     private static void fillWithTwo(LogFixture log) throws IOException {
         int[] rows = {log.row(0), log.log.partitions().findOrAdd(OTHER_TOPIC, 1, 0)};
         try {
             for (int i = 0; ; i++) {
-                // Every third batch is the other topic's.
+                // Every third batch belongs to the other topic.
                 int row = rows[i % 3 == 0 ? 1 : 0];
                 long offset = log.log.partitions().nextOffset(row);
                 EntryBatch entries = new EntryBatch();
@@ -136,7 +142,7 @@ class DiskFullTest {
         }
     }
 
-    /** Lets the background do what it does, until there is space. */
+    /** Runs maintenance until the directory is writable. */
     private static void maintainUntilWritable(LogFixture log) {
         for (int minute = 0; minute < 60 && !log.directory.writable(); minute++) {
             log.nowMs += 60_000;
@@ -153,7 +159,7 @@ class DiskFullTest {
     }
 
     @Test
-    void aShorterRetentionBringsTheSpaceBackThoughOtherDataLiesInEverySegment() throws IOException {
+    void shorterRetentionFreesSpaceAlthoughEverySegmentHasLiveData() throws IOException {
         try (LogFixture log = new LogFixture(disk.resolve("log"), CONFIG.withMinFreeBytes(2 << 20))) {
             fillWithTwo(log);
             byte[] other = readOther(log);
@@ -174,13 +180,13 @@ class DiskFullTest {
         }
     }
 
-    /** The first topic by so many bytes, all else for good. */
+    /** Limits the first topic to the given size and retains all others forever. */
     private static RetentionPolicy keeping(long bytes) {
         return topic -> new Retention(-1, topic.getMostSignificantBits() == LogFixture.TOPIC ? bytes : -1);
     }
 
     @Test
-    void rewritingTakesTheReserveWhenTheDiskIsFullToTheLastByte() throws IOException {
+    void rewritingUsesTheReserveOnCompletelyFullDisk() throws IOException {
         try (LogFixture log = new LogFixture(disk.resolve("log"), CONFIG.withMinFreeBytes(3 << 20))) {
             fillWithTwo(log);
             byte[] other = readOther(log);
@@ -205,7 +211,7 @@ class DiskFullTest {
         }
     }
 
-    /** Appends until the log refuses; the number of records that it took. */
+    /** Appends until the log rejects a batch, and returns the number of accepted records. */
     private static long fill(LogFixture log) throws IOException {
         for (long count = 0; ; count++) {
             try {
@@ -227,7 +233,7 @@ class DiskFullTest {
         log.log.append(entries, log.nowMs);
     }
 
-    /** A clean stop writes the checkpoint that lets dead segments go. */
+    /** A clean shutdown writes the checkpoint that allows dead segments to be deleted. */
     private static void checkpointAndDelete(LogFixture log) {
         log.reopen();
         log.maintain();

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens the log of a shard that a node left when it was killed, soon after metadata.version had become 8: 40 batches whose entries take one LSN each,
- * then 60 that take one for each record. The oldest segment is sorted.
+ * Opens the log of a node that was killed soon after metadata.version became 8. It has 40 batches with one LSN each,
+ * followed by 60 with one LSN per record. The oldest segment is sorted.
  */
 class EighthLevelTest {
     @TempDir
     Path path;
 
-    /** A line for each batch, in the order of the appends: offset among all records, partition, base offset, records, CRC. */
+    /** One line per batch in append order: log-wide offset, partition, base offset, record count and CRC. */
     private List<String> expected;
 
     @BeforeEach
@@ -42,7 +42,7 @@ class EighthLevelTest {
     }
 
     @Test
-    void allRecordsAreThereAtTheirPlaces() throws IOException {
+    void allRecordsKeepTheirOffsets() throws IOException {
         assertThat(Problems.in(path)).isEmpty();
         try (LogFixture log = new LogFixture(path, LogFixture.SMALL)) {
             assertThat(log.log.segments().all().get(0).isSorted()).isTrue();
@@ -50,7 +50,9 @@ class EighthLevelTest {
             LogOffsets offsets = log.log.entries().offsets();
             long end = offsets.of(log.log.nextLsn());
             log.append(0, 5, 10);
-            assertThat(offsets.of(log.log.nextLsn())).as("it goes on counting").isEqualTo(end + 5);
+            assertThat(offsets.of(log.log.nextLsn()))
+                    .as("new entries still use one LSN per record")
+                    .isEqualTo(end + 5);
             log.reopen();
             assertThat(contents(log)).hasSize(101).startsWith(expected.toArray(new String[0]));
             assertThat(log.events.damages).isEmpty();

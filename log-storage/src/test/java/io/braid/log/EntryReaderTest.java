@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Entries are read by LSN as they are stored. */
+/** Checks that entries are read by LSN exactly as stored. */
 class EntryReaderTest {
     @TempDir
     Path temp;
@@ -35,7 +35,7 @@ class EntryReaderTest {
         return reader.read(log.log.entries(), from, maxBytes, LogFixture.ALLOC);
     }
 
-    /** The LSNs of a run, checked for being complete. */
+    /** Returns the LSNs of a run and checks that none is missing. */
     private static List<Long> lsns(EntryRun run) throws IOException {
         List<Long> lsns = new ArrayList<>();
         ByteBuffer bytes = run.takeBytes();
@@ -73,7 +73,7 @@ class EntryReaderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5_000, 70_000, 1 << 20})
-    void readsEveryEntryOnceWhateverTheSizeOfARun(int maxBytes) throws IOException {
+    void readsEveryEntryOnceForAnyRunSize(int maxBytes) throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             for (int i = 0; i < 60; i++) {
                 log.append(i % 3, 1, i % 7 == 0 ? 90_000 : 700);
@@ -94,7 +94,7 @@ class EntryReaderTest {
     }
 
     @Test
-    void followsTheTailWithOneRangeARun() throws IOException {
+    void followsTheTailWithOneRangePerRun() throws IOException {
         try (LogFixture log =
                 new LogFixture(temp.resolve("a"), LogConfig.defaults().withSegmentBytes(8 << 20, 8 << 20))) {
             long at = 0;
@@ -114,7 +114,7 @@ class EntryReaderTest {
     }
 
     @Test
-    void whatIsNeitherSmallNorLargeIsNotCopied() throws IOException {
+    void mediumRunIsNotCopied() throws IOException {
         try (LogFixture log =
                 new LogFixture(temp.resolve("a"), LogConfig.defaults().withSegmentBytes(8 << 20, 8 << 20))) {
             log.append(0, 1, 16_000);
@@ -146,7 +146,7 @@ class EntryReaderTest {
     }
 
     @Test
-    void neverGivesOutWhatWasTruncated() throws IOException {
+    void neverReturnsTruncatedEntries() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             log.log.onCommitted(0);
             for (int i = 0; i < 10; i++) {
@@ -165,7 +165,7 @@ class EntryReaderTest {
     }
 
     @Test
-    void saysWhereTheLogStartsWhenSegmentsWereDeleted() throws IOException {
+    void reportsStartLsnAfterSegmentsAreDeleted() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             DeadLog.make(log);
             long start = log.log.startLsn();
@@ -178,7 +178,7 @@ class EntryReaderTest {
     }
 
     @Test
-    void saysThatTheLogStartsAtItsEndWhenTheNewestSegmentWasDeleted() throws IOException {
+    void startLsnEqualsNextLsnAfterNewestSegmentIsDeleted() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             DeadLog.makeAtTheEnd(log);
             for (int i = 0; i < 2; i++) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Remembers what a log reported. */
+/** Records the events that a log reports. */
 final class Events implements LogListener {
     final List<String> damages = new CopyOnWriteArrayList<>();
     final List<String> lostTails = new CopyOnWriteArrayList<>();

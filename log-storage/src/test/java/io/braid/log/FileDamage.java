@@ -18,35 +18,35 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * A way in which a file is damaged.
+ * One way to corrupt a file.
  *
- * @param what happens to it, for the name of a test
- * @param file relative to the directory
+ * @param what a description for the test name
+ * @param file the path relative to the log directory
  */
 record FileDamage(Path file, String what, Action action) {
     private static final int FLIPS = 4;
-    /** Bits are flipped at the start of a file more often, where its headers are. */
+    /** Bits are flipped more often in this prefix, which holds the headers. */
     private static final int HEAD_BYTES = 4096;
 
     interface Action {
         void to(Path file) throws IOException;
     }
 
-    /** What must hold of a log with a damaged file. */
+    /** The invariants of a log with a corrupt file. */
     interface Check {
         /**
-         * Asserts it.
+         * Asserts the invariants.
          *
-         * @param log opened with the damage
-         * @param problems what an inspection found before
-         * @param damaged the file, relative to the directory
+         * @param log the log, opened after the corruption
+         * @param problems the problems that an inspection found before opening
+         * @param damaged the corrupt file, relative to the log directory
          */
         void of(LogFixture log, List<LogProblem> problems, Path damaged);
     }
 
     /**
-     * A test of the damage: a copy of the directory is damaged, inspected, and opened, which must be refused in one line that names the file
-     * or lead to a log that passes the check. The copy is removed.
+     * Returns a test that corrupts, inspects, opens and finally deletes a copy of the directory. Opening must either
+     * fail with a one-line message that names the file, or produce a log that passes the check.
      */
     DynamicTest test(Path directory, Path copy, LogConfig config, Check check) {
         return DynamicTest.dynamicTest(toString(), () -> {
@@ -84,7 +84,10 @@ record FileDamage(Path file, String what, Action action) {
         return file + " " + what;
     }
 
-    /** Every file below a directory removed, emptied, halved, one byte short, and with a bit flipped in four places; the same each time. */
+    /**
+     * Returns deterministic cases for every file under a directory: deleted, emptied, halved, one byte short, and with
+     * a bit flipped at four positions.
+     */
     static List<FileDamage> all(Path directory) throws IOException {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(directory)) {

@@ -9,14 +9,14 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Heap of the storage layer for a partition with one batch in the active index and one idempotent producer: sizes of
- * all arrays, counted.
+ * Measures the storage layer's heap per partition, with one batch in the active index and one idempotent producer, by
+ * adding up the array sizes.
  */
 class HeapPerPartitionTest {
     private static final int SHARDS = 16;
     private static final int LIMIT_BYTES = 170;
 
-    /** A shard with {@code count} partitions; returns its heap in bytes. */
+    /** Builds a shard with {@code count} partitions and returns its heap size in bytes. */
     private static long heapOfShard(int count, boolean oneTopic, Random random) {
         PartitionTable partitions = new PartitionTable();
         ProducerTable producers = new ProducerTable(partitions, Long.MAX_VALUE, 42);
@@ -51,12 +51,12 @@ class HeapPerPartitionTest {
     }
 
     @Test
-    void aMillionPartitions() {
+    void oneMillionPartitions() {
         assertThat(heapPerPartition(1_000_000, false)).isLessThanOrEqualTo(LIMIT_BYTES);
     }
 
     @Test
-    void aShardOfAFewPartitionsIsSmall() {
+    void shardWithFewPartitionsIsSmall() {
         assertThat(heapOfShard(1, true, new Random(1))).isLessThan(4096);
     }
 }

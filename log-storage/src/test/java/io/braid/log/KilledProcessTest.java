@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that appends is killed without warning; what it had reported as appended must be there. */
+/** Kills an appending process and checks that every append that it reported survives. */
 class KilledProcessTest {
     private static final int ROUNDS = 2;
     private static final int PARTITIONS = 50;
@@ -57,7 +57,7 @@ class KilledProcessTest {
         return count;
     }
 
-    /** Runs {@link #main} until it has reported {@code enough} entries, and kills it in the middle of its work. */
+    /** Runs {@link #main} until it has reported {@code enough} entries, and kills it while it is appending. */
     private long appendUntilKilled(long enough) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -88,11 +88,11 @@ class KilledProcessTest {
         } finally {
             process.destroyForcibly().waitFor();
         }
-        assertThat(last).as("the process came far enough").isGreaterThanOrEqualTo(enough);
+        assertThat(last).as("entries appended before the kill").isGreaterThanOrEqualTo(enough);
         return last;
     }
 
-    /** Appends for ever, with maintenance on a thread of its own, and prints the LSN reached after every append. */
+    /** Appends forever, with maintenance on a separate thread, and prints the next LSN after every append. */
     public static void main(String[] args) throws Exception {
         LogFixture log = new LogFixture(Path.of(args[0]), LogFixture.SMALL);
         ExecutorService background = Executors.newSingleThreadExecutor();

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries that are larger than what Chronicle maps at a time, than buffers, and than most segments. */
+/** Checks entries that are larger than Chronicle's mapped chunks, the read buffers and most segments. */
 class LargeEntriesTest {
     private static final int LARGE = 9 << 20;
 
@@ -34,7 +34,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void theLargestBatchComesBackAfterAKill() {
+    void largestBatchSurvivesAKill() {
         try (LogFixture log = open("log")) {
             log.append(0, 1, 100);
             int value = EntryBatch.MAX_BATCH_BYTES - BatchHeader.SIZE - 20;
@@ -54,7 +54,7 @@ class LargeEntriesTest {
         }
     }
 
-    /** Large entries alone in a document, at its end, and before others. */
+    /** Appends large entries alone in a document, at its end, and before other entries. */
     private static void appendSome(LogFixture log) {
         log.append(0, 1, 100);
         log.append(0, 1, LARGE);
@@ -68,7 +68,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void followersTakeThemWithoutBuffersOfTheirSize() throws IOException {
+    void followersReplicateLargeEntriesWithoutLargeBuffers() throws IOException {
         try (LogFixture leader = open("leader");
                 LogFixture follower = open("follower")) {
             appendSome(leader);
@@ -87,7 +87,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void theyAreRewrittenAndCopied() throws IOException {
+    void largeEntriesAreRewrittenAndCopied() throws IOException {
         RewriteConfig atOnce = new RewriteConfig(1, 1L << 40, 0.4, 1L << 40, 1L << 40, 100, 1);
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL.withRewrite(atOnce));
                 LogFixture follower = open("follower")) {
@@ -122,7 +122,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void aRecordInOneIsFoundByItsTime() throws IOException {
+    void recordInLargeBatchIsFoundByTimestamp() throws IOException {
         try (LogFixture log = open("log")) {
             appendSome(log);
             log.reopen();
@@ -135,7 +135,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void oneThatWasTornEndsTheLog() throws IOException {
+    void tornLargeEntryEndsTheLog() throws IOException {
         try (LogFixture log = open("log")) {
             log.append(0, 1, 100);
             log.append(0, 1, LARGE);

@@ -16,7 +16,7 @@ class LogDirectoryTest {
     private Path path;
 
     @Test
-    void theRehearsalOfAnAppendLeavesNothingBehind() throws Exception {
+    void appendWarmUpLeavesNoFiles() throws Exception {
         try (LogDirectory directory = LogDirectory.open(path, LogConfig.defaults(), new Events())) {
             List<Path> before = files();
             Path left = path.resolve("rehearsal/queue-0000000000/of-a-process-that-was-killed");
@@ -30,8 +30,8 @@ class LogDirectoryTest {
     }
 
     @Test
-    void afterACrashAStopIsCleanOnceEveryLogWasRecovered() throws Exception {
-        Files.createDirectories(path.resolve("shards/3")); // of a process that left no mark
+    void shutdownAfterCrashIsCleanOnceEveryLogIsRecovered() throws Exception {
+        Files.createDirectories(path.resolve("shards/3")); // left by a process that wrote no clean-shutdown marker
         try (LogDirectory directory = open()) {
             assertThat(directory.cleanStart()).isFalse();
         }

@@ -18,16 +18,13 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** A directory with the log of one shard, that can be closed, abandoned as a killed process would, and opened again. */
+/** A directory with one shard's log, which a test can close, abandon like a killed process, and reopen. */
 final class LogFixture implements AutoCloseable {
     static final ByteBufAllocator ALLOC = UnpooledByteBufAllocator.DEFAULT;
     static final long TOPIC = 7;
-    private static final long WAIT_NANOS = 10_000_000_000L;
     static final LogConfig SMALL =
             LogConfig.defaults().withSegmentBytes(192 << 10, 192 << 10).withMinFreeBytes(0);
 
@@ -37,9 +34,9 @@ final class LogFixture implements AutoCloseable {
     LogDirectory directory;
     SharedLog log;
     long nowMs = 1_000_000;
-    /** Somebody has damaged the files: an inspection may find it. */
+    /** Set if the test has corrupted the files, so that an inspection may find problems. */
     boolean damaged;
-    /** New entries count their records. */
+    /** Whether new entries use one LSN per record. */
     boolean counts;
 
     LogFixture(Path path, LogConfig config) {
@@ -60,13 +57,13 @@ final class LogFixture implements AutoCloseable {
         }
     }
 
-    /** From now on entries count their records. */
+    /** Makes new entries use one LSN per record. */
     void countRecords() {
         counts = true;
         log.countRecords();
     }
 
-    /** Goes on in a copy of the files as they are now, as after a kill: nothing is closed or forced. */
+    /** Simulates a kill by continuing with a copy of the files, without closing or flushing anything. */
     void kill(Path copy) {
         copy(path, copy);
         assertNoProblems(copy);
@@ -90,7 +87,7 @@ final class LogFixture implements AutoCloseable {
         open();
     }
 
-    /** Files that a process left, killed or not, are no damage. */
+    /** Asserts that an inspection finds no problems in the files left by a shutdown or kill. */
     private void assertNoProblems(Path left) {
         try {
             if (!damaged) {
@@ -105,7 +102,7 @@ final class LogFixture implements AutoCloseable {
         return log.partitions().findOrAdd(TOPIC, 1, partition);
     }
 
-    /** Appends a batch with the next offset of a partition. */
+    /** Appends a batch at the partition's log end offset. */
     ByteBuffer append(int partition, int records, int valueBytes) {
         return append(partition, 0, records, valueBytes);
     }
@@ -132,7 +129,7 @@ final class LogFixture implements AutoCloseable {
         return log.view(row(partition));
     }
 
-    /** All that may be read of a partition from an offset on, as one run of bytes. */
+    /** Returns all readable batches of a partition, concatenated. */
     byte[] readAll(int partition) {
         return readAll(view(partition));
     }
@@ -143,7 +140,7 @@ final class LogFixture implements AutoCloseable {
         return out.toByteArray();
     }
 
-    /** What {@link #readAll(int)} has, as a checksum: for batches that are too large to be held twice. */
+    /** Returns the checksum of {@link #readAll(int)}, for batches that are too large to hold twice. */
     long checksum(int partition) {
         CRC32C sum = new CRC32C();
         readAll(view(partition), sum::update);
@@ -193,7 +190,7 @@ final class LogFixture implements AutoCloseable {
         return out.array();
     }
 
-    /** Runs all maintenance that is due, here and now. */
+    /** Runs all due maintenance on the calling thread. */
     void maintain() {
         Optional<Runnable> work = log.pollMaintenance(nowMs);
         while (work.isPresent()) {
@@ -210,15 +207,6 @@ final class LogFixture implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** Waits for what another thread brings about: Chronicle unmaps files on one of its own. */
-    static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + WAIT_NANOS;
-        while (!condition.getAsBoolean() && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(1_000_000);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
     }
 
     static void copy(Path from, Path to) {
@@ -243,7 +231,7 @@ final class LogFixture implements AutoCloseable {
                     children.forEach(LogFixture::delete);
                 }
             }
-            Files.deleteIfExists(path); // Chronicle removes files in the background too
+            Files.deleteIfExists(path); // Chronicle also deletes files in the background
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an inspection calls damage, and what it does not; {@link LogFixture} inspects whatever a test closes or kills. */
+/**
+ * Checks what an inspection reports as corruption. In addition, {@link LogFixture} inspects every log that a test
+ * closes or kills.
+ */
 class LogInspectionTest {
     @TempDir
     Path temp;
@@ -21,7 +24,7 @@ class LogInspectionTest {
     }
 
     @Test
-    void anIndexThatWasWrittenAfterTheDeletionOfATopicIsWhole() throws IOException {
+    void indexWrittenAfterTopicDeletionIsValid() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("0"), LogFixture.SMALL)) {
             for (int i = 0; i < 3; i++) {
                 log.append(0, 1, 100);
@@ -42,7 +45,7 @@ class LogInspectionTest {
     }
 
     @Test
-    void aMissingIndexIsDamageWhereThereWasOne() throws IOException {
+    void missingIndexIsReportedIfItOnceExisted() throws IOException {
         LogFixture log = new LogFixture(temp.resolve("0"), LogFixture.SMALL);
         for (int i = 0; i < 10; i++) {
             log.append(0, 1, 60_000);
@@ -58,7 +61,7 @@ class LogInspectionTest {
     }
 
     @Test
-    void aMissingSegmentIsDamageOnlyIfItHeldWhatCanBeRead() throws IOException {
+    void missingSegmentIsReportedOnlyIfItHeldLiveData() throws IOException {
         LogFixture log = new LogFixture(temp.resolve("0"), LogFixture.SMALL);
         for (int i = 0; i < 10; i++) {
             log.append(0, 1, 60_000);
@@ -69,7 +72,7 @@ class LogInspectionTest {
         log.close();
         List<LogFiles.Sealed> segments = sealed(log);
 
-        Files.delete(segments.get(0).path()); // its deletion was under way
+        Files.delete(segments.get(0).path()); // simulates an interrupted deletion
         assertThat(Problems.in(log.path)).isEmpty();
         Path last = segments.get(segments.size() - 1).path();
         Files.delete(last);

@@ -18,16 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * What a shard's log must show: a list of entries, in which every question is answered by looking through all of them. For one
- * thread.
- */
+/** A reference model of a shard's log: a list of entries that is scanned for every query. Used by one thread. */
 final class LogModel {
     static final int PARTITIONS = 6;
-    /** The first of two producers that have transactions. */
+    /** The id of the first of two transactional producers. */
     static final long TRANSACTIONAL = 3;
 
-    /** What an entry is. */
+    /** The type of an entry. */
     enum Kind {
         BATCH,
         LOG_START,
@@ -35,7 +32,7 @@ final class LogModel {
         EPOCH_START
     }
 
-    /** A batch has bytes, one to a char; the rest says what it did. */
+    /** An entry and its effects. A batch's bytes are stored one per char. */
     record Entry(
             Kind kind,
             int topic,
@@ -52,15 +49,15 @@ final class LogModel {
     }
 
     final List<Entry> entries = new ArrayList<>();
-    /** Number of the first entry that counts its records, as all that follow do. */
+    /** The index of the first entry that uses one LSN per record. */
     private int countedFrom = Integer.MAX_VALUE;
 
-    /** Entries that are added from now on count their records. */
+    /** Makes new entries use one LSN per record. */
     void countRecords() {
         countedFrom = Math.min(countedFrom, entries.size());
     }
 
-    /** LSN of an entry; of the next one for the number of entries. */
+    /** Returns the LSN of the entry at an index, or the next LSN if the index equals the number of entries. */
     long lsn(int number) {
         long lsn = 0;
         for (int i = 0; i < number; i++) {
@@ -70,12 +67,11 @@ final class LogModel {
         return lsn;
     }
 
-    /** LSN of the next entry. */
     long nextLsn() {
         return lsn(entries.size());
     }
 
-    /** LSN of the entry so many before the next. */
+    /** Returns the LSN of the entry that is {@code count} entries before the end. */
     long lsnOfLast(int count) {
         return lsn(Math.max(0, entries.size() - count));
     }
@@ -98,7 +94,7 @@ final class LogModel {
         return start;
     }
 
-    /** Last sequence of a producer in a partition, -1 when there is none. */
+    /** Returns a producer's last sequence number in a partition, or -1 if there is none. */
     int sequence(int topic, int partition, long producer) {
         int last = -1;
         for (Entry entry : entries) {
@@ -112,7 +108,7 @@ final class LogModel {
         return entries.stream().anyMatch(entry -> entry.kind == Kind.TOPIC_DELETED && entry.topic == topic);
     }
 
-    /** Batches from the one that contains the log start on. */
+    /** Returns the batches, starting with the one that contains the log start offset. */
     byte[] bytes(int topic, int partition) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         long start = logStart(topic, partition);
@@ -127,7 +123,10 @@ final class LogModel {
         return out.toByteArray();
     }
 
-    /** The begins of the open transactions of a partition, by producer; {@code aborted} gets the others that were not committed. */
+    /**
+     * Returns the first offset of each producer's open transaction in a partition, and adds the aborted transactions to
+     * {@code aborted}.
+     */
     Map<Long, Long> open(int topic, int partition, List<String> aborted) {
         Map<Long, Long> open = new TreeMap<>();
         for (Entry entry : entries) {
@@ -161,9 +160,9 @@ final class LogModel {
     }
 
     /**
-     * Compares all that a log shows.
+     * Compares the entire visible state of a log with the model.
      *
-     * @param topic the highest
+     * @param topic the highest topic number
      */
     void check(LogFixture checked, int topic) throws IOException {
         assertThat(checked.log.nextLsn()).isEqualTo(nextLsn());
@@ -176,7 +175,7 @@ final class LogModel {
         checkOrder(checked);
     }
 
-    /** Reads all partitions as one: whatever is live must come, once, in the order of the appends; what is dead may. */
+    /** Reads in log order. Every live batch must appear once, in append order; dead batches may appear. */
     private void checkOrder(LogFixture checked) throws IOException {
         LogOffsets offsets = checked.log.entries().offsets();
         assertThat(offsets.countedFrom()).isEqualTo(countedFrom < entries.size() ? lsn(countedFrom) : LogTables.NEVER);
@@ -210,7 +209,7 @@ final class LogModel {
             }
             lsn = i >= countedFrom && entry.kind == Kind.BATCH ? lsn + entry.nextOffset - entry.offset : lsn + 1;
         }
-        assertThat(next).as("batches in their order").isEqualTo(found.size());
+        assertThat(next).as("batches in append order").isEqualTo(found.size());
     }
 
     private static String describe(long offset, long topic, int partition, String bytes) {
@@ -222,7 +221,7 @@ final class LogModel {
         boolean expected = !deleted(id) && nextOffset(id, partition) > 0;
         if (!expected) {
             assertThat(row < 0 || checked.log.partitions().nextOffset(row) == 0)
-                    .as("partition %d of topic %d has nothing", partition, id)
+                    .as("partition %d of topic %d is empty", partition, id)
                     .isTrue();
             return;
         }

@@ -37,7 +37,7 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.AfterProperty;
 
-/** Any sequence of what a shard does with its log, against a model that is a list of entries. */
+/** Checks arbitrary sequences of log operations against a model that is a list of entries. */
 class LogModelProperties {
     private static final AtomicInteger REWRITTEN = new AtomicInteger();
 
@@ -66,13 +66,13 @@ class LogModelProperties {
 
     private final List<Path> made = new ArrayList<>();
     private LogFixture log;
-    /** Appends what it reads from the log; never ahead of it. */
+    /** Replicates the log and is never ahead of it. */
     private LogFixture follower;
 
     private EntryReader reader;
     private LogModel model;
     private int copies;
-    /** Never above what was forced, so that a torn tail takes nothing committed. */
+    /** Never above the flushed LSN, so that a torn tail loses no committed entry. */
     private long committed;
 
     private int topic;
@@ -83,7 +83,7 @@ class LogModelProperties {
         try {
             made.stream().filter(Files::exists).forEach(LogFixture::delete);
         } catch (UncheckedIOException e) {
-            System.err.println("left behind: " + e); // or it would hide why the property failed
+            System.err.println("left behind: " + e); // throwing would hide the property's failure
         }
     }
 
@@ -92,7 +92,7 @@ class LogModelProperties {
         return anyAction().list().ofMinSize(1).ofMaxSize(60);
     }
 
-    /** Long enough for segments to be rewritten more than once. */
+    /** Generates sequences long enough for segments to be rewritten more than once. */
     @Provide
     Arbitrary<List<Action>> manyActions() {
         return anyAction().list().ofMinSize(60).ofMaxSize(120);
@@ -132,7 +132,7 @@ class LogModelProperties {
     }
 
     @Property(tries = 15, shrinking = ShrinkingMode.BOUNDED)
-    void agreesWithTheModelForLong(@ForAll("manyActions") List<Action> actions) throws IOException {
+    void agreesWithTheModelOverLongSequences(@ForAll("manyActions") List<Action> actions) throws IOException {
         agree(actions);
         REWRITTEN.addAndGet(log.events.rewritten.size());
     }
@@ -180,7 +180,7 @@ class LogModelProperties {
         follower.log.rewriteBelow(Math.min(lsn, follower.log.nextLsn()));
     }
 
-    /** Tells the log what is committed. */
+    /** Notifies the log of the commit LSN. */
     private void hold() {
         log.log.onCommitted(committed);
         log.log.rewriteBelow(committed);
@@ -217,7 +217,7 @@ class LogModelProperties {
         commit(committed);
     }
 
-    /** What the log has lost by a truncation or a torn tail, the follower drops. */
+    /** Truncates the follower after the log has lost entries to a truncation or a torn tail. */
     private void cutFollower() throws IOException {
         long lsn = log.log.nextLsn();
         if (follower.log.nextLsn() > lsn) {
@@ -280,7 +280,7 @@ class LogModelProperties {
         }
     }
 
-    /** Commits everything, and gives segments the time to be rewritten. */
+    /** Commits everything and advances the clock until segments are rewritten. */
     private void rewrite() throws IOException {
         PartitionView before = model.nextOffset(topic, 0) > 0 ? log.log.view(row(0)) : null;
         log.log.flusher().flush();
@@ -339,7 +339,7 @@ class LogModelProperties {
         log.append(entries);
     }
 
-    /** Ends what a producer has open, in all partitions at once. */
+    /** Ends a producer's open transaction in all partitions. */
     private void endTransaction(Random random) {
         long producer = LogModel.TRANSACTIONAL + random.nextInt(2);
         boolean commit = random.nextBoolean();
@@ -402,7 +402,7 @@ class LogModelProperties {
         check();
     }
 
-    /** Kills the process and damages the file after the last force: bytes cut, zeroed, or of any value. */
+    /** Kills the process and corrupts the unflushed part of the file by truncating, zeroing or randomizing it. */
     private void tear(Random random) throws IOException {
         long flushedLsn = log.log.flushedLsn();
         long forced = log.log.forcedPlace();

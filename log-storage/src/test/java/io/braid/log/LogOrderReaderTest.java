@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All partitions of a log are read as one, in the order of the appends. */
+/** Checks that all partitions of a log can be read together in append order. */
 class LogOrderReaderTest {
     private static final LogConfig REWRITING = LogFixture.SMALL
             .withCheckpointMinBytes(64 << 10)
@@ -36,7 +36,7 @@ class LogOrderReaderTest {
 
     private LogOrderReader reader = new LogOrderReader();
 
-    /** What is read of a batch. */
+    /** A summary of a batch that was read. */
     private record Found(long offset, int partition, long baseOffset, int records) {
         static Found of(OrderedBatch batch) {
             return new Found(
@@ -55,7 +55,7 @@ class LogOrderReaderTest {
         return offsets(log).of(log.log.nextLsn());
     }
 
-    /** Reads up to the end, {@code maxBytes} and {@code maxBatches} at a time. */
+    /** Reads to the end of the log in steps of at most {@code maxBytes} and {@code maxBatches}. */
     private List<Found> readAll(LogFixture log, long fromOffset, int maxBytes, int maxBatches) throws IOException {
         List<Found> found = new ArrayList<>();
         long end = end(log);
@@ -81,7 +81,7 @@ class LogOrderReaderTest {
         return new Found(offset, partition, baseOffset, records);
     }
 
-    /** Appends a batch of a topic that is not wanted. */
+    /** Appends a batch of an unselected topic. */
     private static void appendOther(LogFixture log, int valueBytes) {
         int row = log.log.partitions().findOrAdd(LogFixture.TOPIC + 1, 1, 0);
         EntryBatch entries = new EntryBatch();
@@ -91,7 +91,7 @@ class LogOrderReaderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5_000, 1 << 20})
-    void readsTheBatchesOfWantedTopicsInTheOrderOfTheirAppends(int maxBytes) throws IOException {
+    void readsBatchesOfSelectedTopicsInAppendOrder(int maxBytes) throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             List<Found> expected = new ArrayList<>();
             for (int i = 0; i < 120; i++) {
@@ -117,7 +117,7 @@ class LogOrderReaderTest {
     }
 
     @Test
-    void beginsWithTheBatchThatHoldsAnOffset() throws IOException {
+    void startsWithTheBatchThatContainsTheOffset() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             append(log, 0, 3, 10);
             Found second = append(log, 1, 3, 10);
@@ -128,7 +128,7 @@ class LogOrderReaderTest {
     }
 
     @Test
-    void stopsAtTheEndThatWasAskedFor() throws IOException {
+    void stopsAtTheRequestedEndOffset() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             Found first = append(log, 0, 3, 10);
             Found second = append(log, 1, 3, 10);
@@ -163,7 +163,7 @@ class LogOrderReaderTest {
     }
 
     @Test
-    void passesOverSegmentsThatWereDeleted() throws IOException {
+    void skipsDeletedSegments() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             DeadLog.make(log);
             assertThat(log.log.entries().firstLsn()).isPositive();
@@ -172,7 +172,7 @@ class LogOrderReaderTest {
         }
     }
 
-    /** Appends segments that are mostly dead then, and so are rewritten. */
+    /** Fills segments with mostly dead data and rewrites them. */
     private static List<Found> fillAndRewrite(LogFixture log) {
         List<Found> appended = new ArrayList<>();
         while (log.log.segmentCount() < 6) {
@@ -197,7 +197,7 @@ class LogOrderReaderTest {
     }
 
     @Test
-    void whoComesForTheNextAnswerNeedNotFindOutTheOrderAgain() throws IOException {
+    void nextReadReusesTheCachedWindow() throws IOException {
         SortedWindows windows = new SortedWindows(50, 1 << 20);
         reader = new LogOrderReader(windows);
         try (LogFixture log = new LogFixture(temp.resolve("a"), REWRITING)) {
@@ -224,7 +224,7 @@ class LogOrderReaderTest {
 
     @ParameterizedTest
     @CsvSource({"1, 65536", "20000, 65536", "1048576, 65536", "20000, 2", "1048576, 17"})
-    void mergedSegmentsAreReadInTheOrderOfTheAppends(int maxBytes, int batchesInOrder) throws IOException {
+    void mergedSegmentsAreReadInAppendOrder(int maxBytes, int batchesInOrder) throws IOException {
         reader = new LogOrderReader(new SortedWindows(batchesInOrder, 10_000));
         try (LogFixture log = new LogFixture(temp.resolve("a"), REWRITING)) {
             List<Found> appended = fillAndRewrite(log);
@@ -245,11 +245,11 @@ class LogOrderReaderTest {
     }
 
     @Test
-    void findsTheFirstBatchThatReachesATime() throws IOException {
+    void findsFirstBatchAtOrAfterTimestamp() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             List<Found> appended = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
-                appended.add(append(log, 0, 2, 1_000)); // timestamps are 1000 and the record's offset
+                appended.add(append(log, 0, 2, 1_000)); // each timestamp is 1000 plus the record's offset
                 appendOther(log, 1_000);
                 log.maintain();
             }
@@ -289,7 +289,7 @@ class LogOrderReaderTest {
     }
 
     @Test
-    void givesOutNothingThatTheDiskHasDamaged() throws IOException {
+    void neverReturnsCorruptBatches() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             Found first = append(log, 0, 1, 1000);
             append(log, 1, 1, 1000);

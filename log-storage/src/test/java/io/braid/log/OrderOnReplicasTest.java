@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What is committed keeps its offset among all records for ever and on every replica: while leaders change and what was not committed is cut, segments are
- * merged, logs are opened again, and entries begin to count their records.
+ * Checks that committed records keep their log-wide offsets on every replica across leader changes, truncations,
+ * merges, restarts and the switch to one LSN per record.
  */
 class OrderOnReplicasTest {
     private static final int PARTITIONS = 6;
@@ -42,7 +42,7 @@ class OrderOnReplicasTest {
 
     private final LogFixture[] replicas = new LogFixture[2];
     private final long[] logStarts = new long[PARTITIONS];
-    /** All that the leader has, and below {@link #committed} for good. */
+    /** All batches of the leader. Those below {@link #committed} are permanent. */
     private final List<Appended> log = new ArrayList<>();
 
     private Random random;
@@ -61,7 +61,7 @@ class OrderOnReplicasTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void offsetsStay(int seed) throws IOException {
+    void committedOffsetsNeverChange(int seed) throws IOException {
         random = new Random(seed);
         windows = new SortedWindows(2 + random.nextInt(100), random.nextInt(20_000));
         for (int i = 0; i < replicas.length; i++) {
@@ -112,7 +112,7 @@ class OrderOnReplicasTest {
         }
     }
 
-    /** The follower gets more, and what both have is committed. */
+    /** Replicates more entries and commits those on both replicas. */
     private void replicate(int maxBytes) throws IOException {
         long wanted = leader().log.nextLsn();
         int left = maxBytes;
@@ -128,7 +128,7 @@ class OrderOnReplicasTest {
         }
     }
 
-    /** The follower leads, and the other one gives up what only it has. */
+    /** Makes the follower the leader. The old leader truncates the entries that only it has. */
     private void changeLeader() throws IOException {
         long end = follower().log.nextLsn();
         log.removeIf(one -> one.lsn() >= end);
@@ -169,11 +169,11 @@ class OrderOnReplicasTest {
             boolean isNext = next < found.size() && found.get(next).isSameAs(each);
             boolean isLive = each.offset() >= from && each.baseOffset() + each.records() > logStarts[each.partition()];
             assertThat(isNext || !isLive)
-                    .as("%s is there, and not %s", each, next < found.size() ? found.get(next) : "the end")
+                    .as("expected %s but found %s", each, next < found.size() ? found.get(next) : "the end")
                     .isTrue();
             next += isNext ? 1 : 0;
         }
-        assertThat(found).as("nothing else is").hasSize(next);
+        assertThat(found).as("no other batches").hasSize(next);
     }
 
     private List<Appended> read(LogFixture one, long from) throws IOException {

@@ -9,24 +9,24 @@ import java.util.stream.Stream;
 import jnr.ffi.LibraryLoader;
 import net.openhft.posix.PosixAPI;
 
-/** Makes files cold. Stateless. */
+/** Evicts files from the page cache. Stateless. */
 final class PageCache {
     private static final int POSIX_FADV_DONTNEED = 4;
 
     private PageCache() {}
 
-    /** What the C library must offer. */
+    /** The required functions of the C library. */
     public interface LibC {
         int posix_fadvise(int fd, long offset, long length, int advice);
     }
 
-    /** Has what lies in the files below a directory read from the disk the next time, but for pages that are mapped; needs no rights but to read them. */
+    /** Evicts the files under a directory from the page cache, except for mapped pages. Needs only read permission. */
     static void drop(Path directory) {
         LibC libC = LibraryLoader.create(LibC.class).failImmediately().load("c");
         PosixAPI posix = PosixAPI.posix();
         try (Stream<Path> below = Files.walk(directory)) {
             List<Path> files = below.filter(Files::isRegularFile).toList();
-            new ProcessBuilder("sync").start().waitFor(); // dirty pages stay
+            new ProcessBuilder("sync").start().waitFor(); // dirty pages cannot be evicted
             for (Path file : files) {
                 int fd = posix.open(file.toString(), 0, 0);
                 libC.posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What an inspection of all logs below a directory finds wrong. */
+/** Collects the problems that an inspection finds in all logs under a directory. */
 final class Problems {
     private Problems() {}
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How long a log remembers an idempotent producer, and what it says of one. */
+/** Checks the expiration and description of idempotent producers. */
 class ProducerAgeTest {
     private static final long NOW_MS = 1_700_000_000_000L;
     private static final long EXPIRY_MS = LogFixture.SMALL.producerExpiryMs();
@@ -39,7 +39,7 @@ class ProducerAgeTest {
     }
 
     @Test
-    void producerOfOldRecordsIsKnownAsLongAsAnyOther() {
+    void producerOfOldRecordsExpiresNoEarlierThanOthers() {
         EntryBatch entries = new EntryBatch();
         int row = log.row(0);
         entries.addBatch(row, 0, Batches.idempotent(0, 0, PRODUCER, (short) 1, 0, Batches.record(1, "from 1970")));
@@ -51,7 +51,7 @@ class ProducerAgeTest {
     }
 
     @Test
-    void anotherAgeHoldsFromNowOn() {
+    void changedExpirationTimeAppliesImmediately() {
         EntryBatch entries = new EntryBatch();
         entries.addBatch(log.row(0), 0, Batches.idempotent(0, 0, PRODUCER, (short) 1, 0, Batches.record(1, "a")));
         log.append(entries);
@@ -63,7 +63,7 @@ class ProducerAgeTest {
     }
 
     @Test
-    void producersAreDescribedWithTheTimeOfTheirRecords() throws Exception {
+    void producersAreDescribedWithTheirRecordTimestamps() throws Exception {
         EntryBatch entries = new EntryBatch();
         entries.addBatch(log.row(0), 0, Batches.idempotent(0, 0, PRODUCER, (short) 1, 0, Batches.record(70, "a")));
         entries.addBatch(log.row(1), 0, Batches.idempotent(0, 0, PRODUCER, (short) 1, 0, Batches.record(80, "a")));

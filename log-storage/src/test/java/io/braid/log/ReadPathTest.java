@@ -2,6 +2,7 @@ package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.SegmentGoneException;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the batches of a fetch are put together. */
+/** Checks how the batches of a fetch response are assembled. */
 class ReadPathTest {
     private static final Path MAPS = Path.of("/proc/self/maps");
 
@@ -74,9 +76,9 @@ class ReadPathTest {
         assertThat(LogFixture.bytes(read())).isEqualTo(written.toByteArray());
     }
 
-    /** Housekeeping deletes a dead segment a moment before the list of segments knows. */
+    /** Housekeeping deletes a dead segment shortly before it is removed from the segment list. */
     @Test
-    void aDeadSegmentIsDeletedUnderAReader() throws IOException {
+    void deadSegmentCanBeDeletedDuringARead() throws IOException {
         append(500);
         append(600);
         log.reopen();
@@ -116,9 +118,9 @@ class ReadPathTest {
         assertThat(log.readAll(0)).isNotEmpty();
     }
 
-    /** What is closed is not dead: nobody may be given what comes after it. */
+    /** A closed segment is not dead, so a read must fail instead of returning later batches. */
     @Test
-    void aClosedSegmentIsNotSkipped() throws IOException {
+    void closedSegmentIsNotSkipped() throws IOException {
         append(500);
         log.reopen();
         append(600);
@@ -139,7 +141,7 @@ class ReadPathTest {
     }
 
     @Test
-    void anAnswerOutlivesItsSegmentAndTheMappingGoesWithTheLastOne() throws IOException {
+    void responseOutlivesItsSegmentAndTheLastReleaseUnmapsIt() throws IOException {
         for (int i = 0; i < 20; i++) {
             append(10_000);
         }
@@ -160,16 +162,19 @@ class ReadPathTest {
         }
         assertThat(LogFixture.bytes(records)).isEqualTo(written.toByteArray());
         if (Files.exists(MAPS)) {
-            LogFixture.await(() -> !isMapped(".log (deleted)"));
+            // Chronicle unmaps its files on a background thread.
+            await().atMost(Duration.ofSeconds(10))
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> !isMapped(".log (deleted)"));
         }
     }
 
     @Test
-    void oldRecordsOfTheSegmentThatIsWrittenToAreNotTakenToBeInMemory() throws IOException {
+    void oldRecordsOfActiveSegmentAreNotAssumedToBeCached() throws IOException {
         append(100_000);
         assertThat(log.view(0).hot(0)).isTrue();
         Segment active = log.log.segments().all().get(log.log.segments().all().size() - 1);
-        for (int minutes = 1; minutes <= 2; minutes++) { // as if that time had gone by with further writes
+        for (int minutes = 1; minutes <= 2; minutes++) { // simulates further writes over that time
             active.file().recent().onWrite(active.endPosition(), System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes));
         }
         append(300_000);

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens the log of a shard that release 83ae5b0 left when it was killed. It has segments that were rewritten twice, and three runs of compacted
- * segments: the first of four files with a partition that goes on from one to the next, and with others that count in later runs.
+ * Opens a log left by a killed node of release 83ae5b0. It has segments that were rewritten twice and three runs of
+ * compacted segments. The first run has four files, a partition that spans files, and partitions that later runs
+ * supersede.
  */
 class ReleasedRunsTest {
     private static final RewriteConfig AT_ONCE = new RewriteConfig(1, 1L << 40, 0.1, 1000, 1000, 2, 1);
@@ -29,7 +30,7 @@ class ReleasedRunsTest {
     @TempDir
     Path path;
 
-    /** A line for each partition: topic, partition, log start, next offset, SHA-256 of all its batches. */
+    /** One line per partition: topic, partition, log start offset, log end offset and the SHA-256 of its batches. */
     private List<String> expected;
 
     @BeforeEach
@@ -46,7 +47,7 @@ class ReleasedRunsTest {
     }
 
     @Test
-    void everyPartitionIsWhole() throws IOException {
+    void everyPartitionIsIntact() throws IOException {
         assertThat(Problems.in(path)).isEmpty();
         try (LogFixture log = new LogFixture(path, LogFixture.SMALL)) {
             assertThat(log.log.segments().compacted().members()).hasSize(6);
@@ -58,9 +59,9 @@ class ReleasedRunsTest {
         assertThat(Problems.in(path)).isEmpty();
     }
 
-    /** That release would take what is new for leftovers, and remove it. */
+    /** That release would delete the new files as leftovers. */
     @Test
-    void theReleaseRefusesTheLogFromThenOn() throws IOException {
+    void oldReleaseRejectsTheUpgradedLog() throws IOException {
         Path properties = path.resolve("shards/0/log.properties");
         assertThat(properties).content().contains("version=1");
         new LogFixture(path, LogFixture.SMALL).close();
@@ -68,7 +69,7 @@ class ReleasedRunsTest {
     }
 
     @Test
-    void everyPartitionIsWholeWithoutCheckpointAndIndexes() throws IOException {
+    void everyPartitionIsIntactWithoutCheckpointAndIndexes() throws IOException {
         try (var files = Files.list(path.resolve("shards/0"))) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
@@ -83,7 +84,7 @@ class ReleasedRunsTest {
     }
 
     @Test
-    void everyPartitionIsWholeAfterAnotherRewrite() throws IOException {
+    void everyPartitionIsIntactAfterAnotherRewrite() throws IOException {
         try (LogFixture log =
                 new LogFixture(path, LogFixture.SMALL.withCheckpointMinBytes(1).withRewrite(AT_ONCE))) {
             log.nowMs = 1L << 40; // long after the last segment was sealed

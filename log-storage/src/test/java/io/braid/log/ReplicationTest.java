@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower appends what it reads from a leader's log. */
+/** Checks that a follower can append the entries that it reads from a leader's log. */
 class ReplicationTest {
     @TempDir
     Path temp;
@@ -60,7 +60,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3_000, 9 << 20})
-    void theFollowerHasTheSameEntries(int maxBytes) throws IOException {
+    void followerHasTheSameEntries(int maxBytes) throws IOException {
         for (int i = 0; i < 50; i++) {
             leader.append(i % 4, i / 10, 1, i % 9 == 0 ? 100_000 : 300);
             EntryBatch start = new EntryBatch();
@@ -75,7 +75,7 @@ class ReplicationTest {
     }
 
     @Test
-    void aRunMayBeLargerThanWhatChronicleMapsAtATime() throws IOException {
+    void runMayBeLargerThanChroniclesMappedChunk() throws IOException {
         leader.close();
         leader = new LogFixture(temp.resolve("large"), LogConfig.defaults().withSegmentBytes(64 << 20, 64 << 20));
         for (int i = 0; i < 300; i++) {
@@ -90,7 +90,7 @@ class ReplicationTest {
     }
 
     @Test
-    void takesDirectBuffers() throws IOException {
+    void acceptsDirectBuffers() throws IOException {
         leader.append(0, 1, 100);
         leader.append(1, 1, 40_000);
         ByteBuffer run = run(0, 1 << 20);
@@ -102,7 +102,7 @@ class ReplicationTest {
     }
 
     @Test
-    void appendsNothingOfADamagedRun() throws IOException {
+    void appendsNothingFromCorruptRun() throws IOException {
         for (int i = 0; i < 5; i++) {
             leader.append(i % 2, 1, 300);
         }
@@ -116,7 +116,7 @@ class ReplicationTest {
                 assertThat(follower.log.nextLsn()).isZero();
                 continue;
             }
-            // Only what lies between entries may change without being noticed.
+            // Only bytes between entries may change undetected.
             assertSame(2);
             follower.close();
             follower = new LogFixture(temp.resolve("follower" + at), LogFixture.SMALL);
@@ -124,7 +124,7 @@ class ReplicationTest {
     }
 
     @Test
-    void appendsNothingOfARunThatIsCut() throws IOException {
+    void appendsNothingFromTruncatedRun() throws IOException {
         for (int i = 0; i < 3; i++) {
             leader.append(0, 1, 30);
         }
@@ -138,19 +138,19 @@ class ReplicationTest {
                 assertThat(follower.log.nextLsn()).isEqualTo(before);
                 continue;
             }
-            // Cut between two entries: a shorter run.
+            // A cut between two entries produces a valid, shorter run.
             follower.close();
             follower = new LogFixture(temp.resolve("follower" + cut), LogFixture.SMALL);
         }
     }
 
     @Test
-    void refusesEntriesThatAreNotNext() throws IOException {
+    void rejectsOutOfSequenceEntries() throws IOException {
         leader.append(0, 1, 30);
         leader.append(0, 1, 30);
         assertThatThrownBy(() -> follower.log.appendReplicated(run(1, 1 << 20), 0))
                 .isInstanceOf(CorruptRunException.class)
-                .hasMessageContaining("where 0 is expected");
+                .hasMessageContaining("but expected 0");
         follow(1 << 20);
         assertThatThrownBy(() -> follower.log.appendReplicated(run(0, 1 << 20), 0))
                 .isInstanceOf(CorruptRunException.class);
@@ -158,7 +158,7 @@ class ReplicationTest {
     }
 
     @Test
-    void refusesAnOlderEpoch() throws IOException {
+    void rejectsOlderEpoch() throws IOException {
         leader.append(0, 3, 1, 30);
         leader.append(0, 3, 1, 30);
         EntryBatch epoch = new EntryBatch();

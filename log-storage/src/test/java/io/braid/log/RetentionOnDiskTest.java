@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What retention by size and by time leaves on disk, and when. Topic t has the id (t, 1). */
+/** Checks what size-based and time-based retention leave on disk, and when. Topic t has the id (t, 1). */
 class RetentionOnDiskTest {
     private static final long HOUR_MS = 3600_000;
     private static final long SEGMENT_BYTES = 192 << 10;
@@ -39,7 +39,10 @@ class RetentionOnDiskTest {
         }
     }
 
-    /** With a header that lacks the largest timestamp, as logs may hold it, and records without one look alike. */
+    /**
+     * Appends a batch without a maximum timestamp in its header. Logs may hold such batches, and they look like records
+     * without timestamps.
+     */
     private static void appendTimeless(LogFixture log, long topic) {
         int row = log.log.partitions().findOrAdd(topic, 1, 0);
         ByteBuffer batch =
@@ -65,7 +68,7 @@ class RetentionOnDiskTest {
         return view.nextOffset() - view.logStartOffset();
     }
 
-    /** One round of what the node does in the background. */
+    /** Runs one round of the node's background retention. */
     private static void retain(LogFixture log, RetentionPolicy policy) throws IOException {
         EntryBatch starts = new EntryBatch();
         for (LogStartAdvance advance : log.log.retentionScan().run(policy, log.nowMs)) {
@@ -79,7 +82,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void aFirehoseKeptBySizeStaysWithinItAndIsNeverCopied() throws IOException {
+    void highVolumeTopicStaysWithinRetentionBytesAndIsNeverCopied() throws IOException {
         long keep = 4 * SEGMENT_BYTES;
         Policy policy = new Policy(Map.of(), Map.of(1L, keep));
         try (LogFixture log =
@@ -101,7 +104,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void aFirehoseBesideDataThatStaysIsCopiedLessThanItIsWritten() throws IOException {
+    void highVolumeTopicMixedWithRetainedDataIsCopiedLessThanItIsWritten() throws IOException {
         long keep = 4 * SEGMENT_BYTES;
         Policy policy = new Policy(Map.of(), Map.of(1L, keep));
         try (LogFixture log =
@@ -123,7 +126,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void eachOfManyTopicsIsKeptForItsOwnTime() throws IOException {
+    void eachOfManyTopicsUsesItsOwnRetentionTime() throws IOException {
         Map<Long, Long> ms = new HashMap<>();
         LongStream.range(0, 200).forEach(topic -> ms.put(topic, topic % 3 == 0 ? HOUR_MS : 3 * HOUR_MS));
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
@@ -138,7 +141,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void theShortestRetentionInASegmentRollsIt() throws IOException {
+    void shortestRetentionInASegmentDeterminesWhenItRolls() throws IOException {
         Policy policy = new Policy(Map.of(1L, HOUR_MS), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL.withCheckpointMinBytes(1))) {
             append(log, 1, 1_000);
@@ -153,7 +156,7 @@ class RetentionOnDiskTest {
             retain(log, policy);
             assertThat(log.log.tail().active() == null
                             || log.log.tail().active().firstLsn() > 1)
-                    .as("the segment was left")
+                    .as("the segment has rolled")
                     .isTrue();
             assertThat(kept(log, 2)).isEqualTo(1);
             assertThat(log.events.failures).isEmpty();
@@ -172,7 +175,7 @@ class RetentionOnDiskTest {
             retain(log, policy);
             assertThat(log.log.tail().active() == null
                             || log.log.tail().active().firstLsn() > 0)
-                    .as("the segment was left")
+                    .as("the segment has rolled")
                     .isTrue();
             assertThat(kept(log, 1)).as("its segment was just sealed").isEqualTo(1);
             log.nowMs += HOUR_MS + 1;
@@ -183,7 +186,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void withoutAShortRetentionASegmentIsWrittenToForDays() throws IOException {
+    void segmentStaysActiveForDaysWithoutShortRetention() throws IOException {
         Policy policy = new Policy(Map.of(), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL.withCheckpointMinBytes(1))) {
             append(log, 1, 1_000);
@@ -207,7 +210,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void partitionsAreLookedUpAgainOnlyWhenTheirOldestRecordsMayBeTooOld() throws IOException {
+    void partitionsAreLookedUpAgainOnlyWhenTheirOldestRecordsMayHaveExpired() throws IOException {
         RetentionPolicy policy = new Policy(Map.of(1L, HOUR_MS, 2L, 3 * HOUR_MS), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             log.nowMs = 1000 * HOUR_MS;
@@ -248,7 +251,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void afterAStartOnlyPartitionsWithOldRecordsAreLookedUp() throws IOException {
+    void onlyPartitionsWithOldRecordsAreLookedUpAfterRestart() throws IOException {
         RetentionPolicy policy = new Policy(Map.of(1L, HOUR_MS, 2L, HOUR_MS), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             long startMs = 1000 * HOUR_MS;
@@ -281,7 +284,7 @@ class RetentionOnDiskTest {
         }
     }
 
-    /** An index in which every lookup fails. */
+    /** Returns an index in which every lookup fails. */
     private static IndexSnapshot nowhere(LogFixture log) {
         return log.log
                 .index()
@@ -304,7 +307,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void olderRecordsBehindYoungerOnesAreDeletedOnceTheyAreTheFirst() throws IOException {
+    void olderRecordsAfterNewerOnesAreDeletedOnceTheyAreFirst() throws IOException {
         Policy policy = new Policy(Map.of(1L, HOUR_MS), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             log.nowMs = 1000 * HOUR_MS;
@@ -321,7 +324,7 @@ class RetentionOnDiskTest {
     }
 
     @Test
-    void recordsInPlaceOfThoseThatWereCutAreDeletedInTime() throws IOException {
+    void recordsThatReplaceTruncatedOnesAreDeletedOnTime() throws IOException {
         Policy policy = new Policy(Map.of(1L, HOUR_MS), Map.of());
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             log.nowMs = 1000 * HOUR_MS;

@@ -77,7 +77,7 @@ class RetentionRuleTest {
     }
 
     @Test
-    void aBackfillTransactionStaysUntilItsMarkerExpires() throws IOException {
+    void backfillTransactionIsRetainedUntilItsMarkerExpires() throws IOException {
         appendInTransaction(log.nowMs - 3 * DAY_MS);
         RetentionScan startedWhileOpen = log.log.retentionScan();
         commit();

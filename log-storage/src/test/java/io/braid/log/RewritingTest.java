@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Segments that are rewritten hold what was live, sorted, and nothing else changes. */
+/** Checks that a rewritten segment holds the live batches in sorted order and that nothing else changes. */
 class RewritingTest {
     private static final int PARTITIONS = 8;
     private static final RewriteConfig AT_ONCE = new RewriteConfig(1, 1L << 40, 0.4, 1L << 40, 1L << 40, 100, 1);
@@ -55,7 +55,7 @@ class RewritingTest {
         assertThat(log.events.failures).isEmpty();
     }
 
-    /** Batches of all partitions in turn, until the log has so many segments. */
+    /** Appends to all partitions in turn until the log has the given number of segments. */
     private void fill(int segments) {
         while (log.log.segmentCount() < segments) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -96,7 +96,7 @@ class RewritingTest {
     }
 
     @Test
-    void batchesBesideDeadOnesAreKeptAndTheRestGoes() throws IOException {
+    void keepsLiveBatchesAndDropsDeadOnes() throws IOException {
         fill(6);
         for (int partition = 2; partition < PARTITIONS; partition++) {
             deleteBelow(partition, log.log.partitions().nextOffset(log.row(partition)));
@@ -112,19 +112,19 @@ class RewritingTest {
         assertThat(log.events.damages).isEmpty();
     }
 
-    /** Leaves half of the batches of each segment dead, in such a way that what lives is spread over all partitions. */
+    /** Makes half of each segment's batches dead, with the live batches spread over all partitions. */
     private Map<Integer, byte[]> halfDead() {
         fill(5);
         for (int partition = 2; partition < PARTITIONS; partition++) {
             deleteBelow(partition, log.log.partitions().nextOffset(log.row(partition)) - 1);
         }
         log.append(0, 1, 100);
-        log.reopen(); // without the large sparse files of the segment that is written to
+        log.reopen(); // avoids copying the active segment's large sparse files
         return contents();
     }
 
     @Test
-    void aCrashBetweenAnyTwoFileOperationsLosesNothing() throws IOException {
+    void crashBetweenAnyTwoFileOperationsLosesNothing() throws IOException {
         Map<Integer, byte[]> wanted = halfDead();
         List<Path> copies = new ArrayList<>();
         log.log.manifest().fileStep(() -> {
@@ -149,7 +149,7 @@ class RewritingTest {
         }
     }
 
-    /** Every file of a sealed segment is one that the log knows. */
+    /** Asserts that every sealed segment file belongs to the log. */
     private static void assertNoLeftovers(LogFixture fixture) throws IOException {
         List<Path> known = fixture.log.segments().all().stream()
                 .map(segment -> segment.file().path())
@@ -160,7 +160,7 @@ class RewritingTest {
     }
 
     @Test
-    void aRewriteThatFailsAnywhereLeavesTheLogAsItWas() {
+    void rewriteThatFailsAtAnyStepLeavesTheLogUnchanged() {
         Map<Integer, byte[]> wanted = halfDead();
         for (int at = 1; at < 12; at++) {
             int failing = at;
@@ -179,7 +179,7 @@ class RewritingTest {
     }
 
     @Test
-    void eachPartitionLiesInOneRunOfTheRewrittenSegment() throws IOException {
+    void eachPartitionIsContiguousInRewrittenSegment() throws IOException {
         halfDead();
         settle();
         int rewritten = 0;
@@ -200,7 +200,7 @@ class RewritingTest {
     }
 
     @Test
-    void smallNeighboursAreMerged() {
+    void smallAdjacentSegmentsAreMerged() {
         close();
         log.config = log.config.withRewrite(new RewriteConfig(1, 1L << 40, 0.4, 1L << 40, 1L << 40, 3, 1));
         log.open();
@@ -225,15 +225,18 @@ class RewritingTest {
         assertThat(log.events.rewritten).isNotEmpty();
         byte[] bytes = LogFixture.bytes(inFlight);
         assertThat(bytes).isEqualTo(Arrays.copyOf(wanted.get(0), bytes.length));
-        // A view that was taken before leads to the new files.
+        // An earlier view is redirected to the new files.
         assertThat(log.readAll(before)).isEqualTo(wanted.get(0));
         assertThat(before.offsetForTimestamp(1005, Long.MAX_VALUE).orElseThrow().offset())
                 .isEqualTo(5);
     }
 
-    /** A view that found all segments in memory has to find a rewritten one, and from there the older one that is as it was. */
+    /**
+     * A view whose segments were all indexed in memory must find a rewritten segment, and from there the older,
+     * unchanged one.
+     */
     @Test
-    void aViewFromBeforeFindsWhatLiesBelowARewrittenSegment() {
+    void earlierViewFindsBatchesBeforeRewrittenSegment() {
         while (log.log.segmentCount() < 2) {
             log.append(0, 2, 700);
         }
@@ -254,9 +257,9 @@ class RewritingTest {
         assertThat(log.readAll(before)).isEqualTo(wanted);
     }
 
-    /** The segment took its index with it, and with that the links to what lies before. */
+    /** The lost segment's embedded index held the links to the earlier segments. */
     @Test
-    void whatLiesBeforeALostSegmentIsStillFound() throws IOException {
+    void batchesBeforeLostSegmentAreStillFound() throws IOException {
         while (log.log.segmentCount() < 3) {
             log.append(0, 2, 700);
         }
@@ -306,7 +309,7 @@ class RewritingTest {
     }
 
     @Test
-    void whatFollowersMayAskForIsNotRewritten() throws IOException {
+    void entriesThatFollowersMayFetchAreNotRewritten() throws IOException {
         halfDead();
         long horizon = log.log.segments().all().get(3).firstLsn();
         log.log.rewriteBelow(horizon);
@@ -323,9 +326,12 @@ class RewritingTest {
                 .isInstanceOf(LsnGoneException.class);
     }
 
-    /** After a start the first look comes before followers have the log; the next one must not wait until something changes. */
+    /**
+     * After a restart, the first scan runs before followers have caught up. The next scan must not wait for another
+     * change.
+     */
     @Test
-    void mergingBeginsAsSoonAsFollowersHaveTheLog() throws IOException {
+    void mergingStartsAsSoonAsFollowersCatchUp() throws IOException {
         halfDead();
         maintainFor(60);
         assertThat(log.events.rewritten).isEmpty();
@@ -345,7 +351,7 @@ class RewritingTest {
     }
 
     @Test
-    void aCopyOfTheLogCarriesRewrittenSegments() throws IOException {
+    void snapshotIncludesRewrittenSegments() throws IOException {
         Map<Integer, byte[]> wanted = halfDead();
         settle();
         try (LogFixture follower = new LogFixture(path.resolve("follower"), log.config)) {
@@ -367,7 +373,7 @@ class RewritingTest {
     }
 
     @Test
-    void aCopyThatWasBegunBeforeIsNotDisturbed() throws IOException {
+    void rewriteDoesNotDisturbOpenSnapshot() throws IOException {
         Map<Integer, byte[]> wanted = halfDead();
         try (LogSnapshot snapshot = log.log.snapshot();
                 LogFixture follower = new LogFixture(path.resolve("follower"), log.config)) {
@@ -387,7 +393,7 @@ class RewritingTest {
     }
 
     @Test
-    void withoutManifestIndexOrCheckpointsTheFilesTellTheSame() throws IOException {
+    void recoversTheSameDataWithoutManifestIndexOrCheckpoints() throws IOException {
         Map<Integer, byte[]> wanted = halfDead();
         settle();
         log.close();
@@ -420,7 +426,7 @@ class RewritingTest {
     }
 
     @Test
-    void deadRewrittenSegmentsAreDeletedWithTheirLineInTheManifest() throws IOException {
+    void deadRewrittenSegmentsAreDeletedAndRemovedFromManifest() throws IOException {
         halfDead();
         settle();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -436,7 +442,7 @@ class RewritingTest {
     }
 
     @Test
-    void aSegmentInWhichMoreThanHalfIsDeadIsLeft() {
+    void activeSegmentRollsWhenMoreThanHalfIsDead() {
         for (int i = 0; i < 20; i++) {
             log.append(0, 1, 5_000);
         }

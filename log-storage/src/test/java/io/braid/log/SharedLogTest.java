@@ -44,7 +44,7 @@ class SharedLogTest {
     }
 
     @Test
-    void batchesMayBePiecesOfOneArray() {
+    void batchesMayShareOneArray() {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             ByteBuffer first = Batches.filled(0, 0, 1, 50, 1);
             ByteBuffer second = Batches.filled(0, 0, 1, 50, 2);
@@ -61,7 +61,7 @@ class SharedLogTest {
     }
 
     @Test
-    void makesNoFileBeforeTheFirstAppend() {
+    void createsNoFileBeforeFirstAppend() {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             assertThat(temp.resolve("a/shards/0")).doesNotExist();
             append(log, 0, 1, 10);
@@ -70,7 +70,7 @@ class SharedLogTest {
     }
 
     @Test
-    void comesBackAfterACleanStop() {
+    void recoversAfterCleanShutdown() {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             for (int round = 0; round < 3; round++) {
                 for (int i = 0; i < 60; i++) {
@@ -86,7 +86,7 @@ class SharedLogTest {
     }
 
     @Test
-    void comesBackAfterAKill() {
+    void recoversAfterKill() {
         try (LogFixture log = new LogFixture(temp.resolve("a0"), LogFixture.SMALL)) {
             for (int round = 1; round <= 4; round++) {
                 for (int i = 0; i < 60; i++) {
@@ -122,7 +122,7 @@ class SharedLogTest {
         }
     }
 
-    /** Batches of producers in turn, one record each; producer p's batch n has the offset n x producers + p. */
+    /** Appends single-record batches from the producers in turn. Batch n of producer p has offset n x producers + p. */
     private static void appendInTurn(LogFixture log, int producers, int batches) {
         int row = log.row(0);
         for (int i = 0; i < producers * batches; i++) {
@@ -137,7 +137,7 @@ class SharedLogTest {
     }
 
     @Test
-    void aProducersLastFiveBatchesAreFoundBehindThoseOfOthers() throws Exception {
+    void lastFiveBatchesOfProducerAreFoundAmongThoseOfOthers() throws Exception {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             appendInTurn(log, 12, 7);
             for (int pass = 0; pass < 2; pass++) {
@@ -156,7 +156,7 @@ class SharedLogTest {
     }
 
     @Test
-    void theSearchForARepeatedBatchIsBounded() throws Exception {
+    void duplicateBatchSearchIsBounded() throws Exception {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             appendInTurn(log, 60, 3);
             PartitionView view = log.view(0);

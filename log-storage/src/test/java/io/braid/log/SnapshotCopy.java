@@ -6,13 +6,13 @@ import io.braid.log.copy.SnapshotInstall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Copies a snapshot as a follower does, in chunks. */
+/** Copies a snapshot in chunks, like a follower. */
 final class SnapshotCopy {
     private static final int CHUNK = 150_000;
 
     private SnapshotCopy() {}
 
-    /** Copies all files that are missing. */
+    /** Copies all missing files. */
     static void all(LogSnapshot snapshot, SnapshotInstall install) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK);
         while (install.next().isPresent()) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower copies a leader's files. */
+/** Checks that a follower can copy a leader's files. */
 class SnapshotTest {
     private static final int OLD_ENTRIES = 3;
 
@@ -84,7 +84,7 @@ class SnapshotTest {
     }
 
     @Test
-    void theCopyGoesOnWhereTheLogWas() throws IOException {
+    void copyContinuesAtTheLeadersNextLsn() throws IOException {
         assertThat(leader.log.startLsn()).isPositive();
         install(FileStep.NONE);
         assertSame();
@@ -102,7 +102,7 @@ class SnapshotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLogWhoseNewestSegmentWasDeletedIsCopiedToItsEnd(boolean goesOn) throws IOException {
+    void logWhoseNewestSegmentWasDeletedIsCopiedToItsEnd(boolean goesOn) throws IOException {
         leader.close();
         leader = new LogFixture(temp.resolve("end"), LogFixture.SMALL);
         DeadLog.makeAtTheEnd(leader);
@@ -110,7 +110,7 @@ class SnapshotTest {
             leader.append(0, 1, 100);
         }
         leader.reopen();
-        leader.log.onCommitted(0); // not known yet
+        leader.log.onCommitted(0); // the commit LSN is not known yet
         install(FileStep.NONE);
         assertSame();
         leader.append(0, 1, 100);
@@ -119,7 +119,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatTheLeaderGoesOnToAppendSealAndDeleteDoesNotChangeTheCopy() throws IOException {
+    void laterAppendsSealsAndDeletionsDoNotChangeTheCopy() throws IOException {
         follower.log.close();
         try (LogSnapshot snapshot = leader.log.snapshot()) {
             byte[][] before = {leader.readAll(0), leader.readAll(1), leader.readAll(2)};
@@ -144,7 +144,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aCrashAtAnyFileOperationLeavesTheOldLogOrTheNewOne() throws IOException {
+    void crashAtAnyFileOperationLeavesTheOldOrTheNewLog() throws IOException {
         Set<Long> seen = new HashSet<>();
         for (int crashAt = 0; ; crashAt++) {
             follower.close();
@@ -182,7 +182,7 @@ class SnapshotTest {
     }
 
     @Test
-    void filesThatAreCompleteAreNotCopiedAgain() throws IOException {
+    void completeFilesAreNotCopiedAgain() throws IOException {
         try (LogSnapshot snapshot = leader.log.snapshot()) {
             SnapshotManifest manifest = snapshot.manifest();
             int files = manifest.files().size();
@@ -207,7 +207,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFileThatArrivesDamagedBeginsAnew() throws IOException {
+    void fileThatArrivesCorruptIsCopiedAgain() throws IOException {
         try (LogSnapshot snapshot = leader.log.snapshot();
                 SnapshotInstall install = follower.directory.install(0, snapshot.manifest())) {
             SnapshotFile first = install.next().orElseThrow();
@@ -232,7 +232,7 @@ class SnapshotTest {
     }
 
     @Test
-    void theUncommittedPartOfTheCopyCanBeTruncated() throws IOException {
+    void uncommittedPartOfTheCopyCanBeTruncated() throws IOException {
         long committed = leader.log.nextLsn();
         leader.log.onCommitted(committed);
         byte[] before = leader.readAll(0);
@@ -249,7 +249,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatIsDroppedIsGoneWithACopyThatWasBeingMade() throws IOException {
+    void dropDeletesTheLogAndAnyCopyInProgress() throws IOException {
         LogSnapshot snapshot = leader.log.snapshot();
         follower.log.close();
         SnapshotInstall unfinished = follower.directory.install(0, snapshot.manifest());
@@ -267,7 +267,7 @@ class SnapshotTest {
     }
 
     @Test
-    void anOpenLogIsNotDropped() {
+    void openLogCannotBeDropped() {
         assertThatThrownBy(() -> follower.directory.drop(0)).isInstanceOf(IllegalStateException.class);
     }
 }

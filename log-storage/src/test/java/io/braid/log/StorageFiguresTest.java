@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How fast the log is where it counts. By default everything is small and only what is read is checked; with {@code -Dbraid.figures.dir=DIR} the
- * sizes are those of docs/reference/performance.md, and each test prints a line of JSON. Cold means that the log's files are not in memory.
+ * Measures the log's performance on its critical paths. By default the sizes are small and only correctness is checked.
+ * With {@code -Dbraid.figures.dir=DIR}, the tests use the sizes of docs/reference/performance.md and each prints a JSON line.
+ * Cold means that the log's files are not in the page cache.
  */
 class StorageFiguresTest {
     private static final String DIRECTORY = System.getProperty("braid.figures.dir");
@@ -69,10 +70,10 @@ class StorageFiguresTest {
         }
     }
 
-    // ---- one partition out of a shard of many
+    // ---- one partition in a shard with many
 
     @Test
-    void readsOnePartitionOutOfARewrittenShard() throws IOException {
+    void readsOnePartitionOfARewrittenShard() throws IOException {
         long bytes = FULL ? 1L << 30 : 2 << 20;
         int others = FULL ? 9_999 : 99;
         long segment = FULL ? 128L << 20 : 256 << 10;
@@ -100,7 +101,7 @@ class StorageFiguresTest {
         }
     }
 
-    /** Brings every sealed segment to be sorted by partition. */
+    /** Sorts every sealed segment by partition. */
     private static void rewrite(LogFixture log) {
         log.reopen();
         log.log.onCommitted(log.log.nextLsn());
@@ -112,7 +113,9 @@ class StorageFiguresTest {
         }
     }
 
-    /** MB a second, of the shared and the other one. The better of three rounds in turn. */
+    /**
+     * Returns the MB/s of the shared log and of the single-partition log, each the best of three alternating rounds.
+     */
     private double[] ratios(LogFixture shared, LogFixture alone, boolean cold) throws IOException {
         double[] best = new double[2];
         for (int round = 0; round < 6; round++) {
@@ -136,7 +139,7 @@ class StorageFiguresTest {
         return crc.getValue();
     }
 
-    /** Reads partition 0 as fetches of 1 MiB would, into memory. */
+    /** Reads partition 0 into memory in fetches of 1 MiB. */
     private static long readThrough(LogFixture log, CRC32C crc) throws IOException {
         ByteBuffer into = ByteBuffer.allocateDirect(2 << 20);
         PartitionView view = log.view(0);
@@ -170,10 +173,10 @@ class StorageFiguresTest {
         return read;
     }
 
-    // ---- a partition that lies thinly
+    // ---- a sparse partition
 
     @Test
-    void findsOffsetAndTimestampOfAThinPartition() throws IOException {
+    void findsOffsetAndTimestampInSparsePartition() throws IOException {
         int segments = FULL ? 2_000 : 30;
         int rounds = FULL ? 20 : 1;
         try (LogFixture log = new LogFixture(root.resolve("thin"), config(64 << 10, OFF))) {
@@ -189,7 +192,7 @@ class StorageFiguresTest {
             assertThat(last).isGreaterThan(segments / 2);
             double[] offsetMs = new double[rounds];
             double[] timestampMs = new double[rounds];
-            for (int round = -rounds; round < rounds; round++) { // the first half compiles the code
+            for (int round = -rounds; round < rounds; round++) { // the first half warms up the JIT
                 int i = Math.max(0, round);
                 log.reopen();
                 PageCache.drop(root);
@@ -216,10 +219,10 @@ class StorageFiguresTest {
         }
     }
 
-    // ---- appends beside plain writes
+    // ---- appends compared with plain writes
 
     @Test
-    void appendsOfManySizesBesidePlainWrites() throws Exception {
+    void comparesAppendsOfManySizesWithPlainWrites() throws Exception {
         AppendFaults.measure(
                 root,
                 FULL ? 400L << 20 : 1 << 20,
@@ -230,7 +233,7 @@ class StorageFiguresTest {
     // ---- appends while segments are rewritten
 
     @Test
-    void appendsGoOnWhileSegmentsAreRewritten() throws Exception {
+    void appendsContinueWhileSegmentsAreRewritten() throws Exception {
         long filled = FULL ? 2L << 30 : 2 << 20;
         int appends = FULL ? 60_000 : 200;
         long segment = FULL ? 128L << 20 : 256 << 10;
@@ -274,7 +277,7 @@ class StorageFiguresTest {
         }
     }
 
-    /** At most 2,000 a second; the 50th, 99th and 99.9th percentile in microseconds. */
+    /** Appends at most 2,000 times per second and returns the p50, p99 and p99.9 latencies in microseconds. */
     private static double[] appends(LogFixture log, int appends, ExecutorService background) throws IOException {
         long[] nanos = new long[appends];
         long began = System.nanoTime();

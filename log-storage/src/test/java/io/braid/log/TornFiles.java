@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Random;
 
-/** Does to a file what a power cut does to the pages written since the last force: each may be there or not. */
+/** Simulates a power failure, after which each page written since the last fsync may or may not be on disk. */
 final class TornFiles {
     private static final int PAGE = 4096;
 
     private TornFiles() {}
 
-    /** Damages what lies at or behind {@code forced}; what lies before it keeps its bytes, also within a page. */
+    /** Corrupts the bytes at or after {@code forced}. Earlier bytes are preserved, even within the same page. */
     static void tear(Path file, long forced, Random random) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long size = channel.size();

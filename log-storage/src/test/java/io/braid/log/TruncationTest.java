@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Truncations of what was appended above the commit LSN. */
+/** Checks the truncation of entries above the commit LSN. */
 class TruncationTest {
     private static final long PRODUCER = 5;
 
@@ -68,7 +68,7 @@ class TruncationTest {
         return row < 0 ? -1 : log.log.producers().lastSequence(row);
     }
 
-    /** Counts what was replayed since the log was opened. */
+    /** Runs a truncation and returns the number of entries that it replayed. */
     private long replayed(Truncation truncation) throws IOException {
         log.events.replayedEntries = -1;
         truncation.run();
@@ -97,7 +97,7 @@ class TruncationTest {
     }
 
     @Test
-    void replaysWhereTheCutLiesInAnEarlierSegment() throws IOException {
+    void replaysWhenTruncatingIntoAnEarlierSegment() throws IOException {
         for (int i = 0; i < 100; i++) {
             log.append(i % 2, 1, 5_000);
         }
@@ -106,7 +106,7 @@ class TruncationTest {
     }
 
     @Test
-    void truncatesTwiceToTheSamePlace() throws IOException {
+    void truncatesTwiceToTheSameLsn() throws IOException {
         for (int i = 0; i < 10; i++) {
             log.append(0, 1, 100);
         }
@@ -128,7 +128,7 @@ class TruncationTest {
     }
 
     @Test
-    void bringsBackProducersLogStartsAndTopics() throws IOException {
+    void restoresProducersLogStartOffsetsAndTopics() throws IOException {
         appendIdempotent(0);
         appendIdempotent(1);
         long kept = log.log.nextLsn();
@@ -156,7 +156,7 @@ class TruncationTest {
     }
 
     @Test
-    void cutsADocumentInTheMiddle() throws IOException {
+    void truncatesInTheMiddleOfADocument() throws IOException {
         EntryBatch entries = new EntryBatch();
         for (int i = 0; i < 6; i++) {
             entries.addBatch(log.row(i), 0, Batches.filled(0, 0, 1, 50, i));
@@ -172,7 +172,7 @@ class TruncationTest {
     }
 
     @Test
-    void anUncommittedTailCanBeTruncatedAfterARestart() throws IOException {
+    void uncommittedTailCanBeTruncatedAfterRestart() throws IOException {
         for (int i = 0; i < 10; i++) {
             log.append(0, 1, 100);
         }
@@ -187,7 +187,7 @@ class TruncationTest {
     }
 
     @Test
-    void housekeepingHandedOutBeforeDoesNothingAfterwards() throws IOException {
+    void truncationCancelsPendingHousekeeping() throws IOException {
         log.close();
         log.config = LogFixture.SMALL.withCheckpointMinBytes(1);
         log.open();

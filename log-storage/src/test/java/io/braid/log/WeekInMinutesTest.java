@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A week of 50 topics with different retention on two shards, in simulated time. {@code -Dbraid.week.bytes=21474836480} writes 20 GiB instead of
- * 10 MiB (and takes segments of 128 MiB instead of 192 KiB); {@code -Dbraid.week.dir} says where.
+ * Simulates a week of 50 topics with different retention settings on two shards. {@code -Dbraid.week.bytes=21474836480}
+ * writes 20 GiB instead of 10 MiB, in segments of 128 MiB instead of 192 KiB. {@code -Dbraid.week.dir} sets the
+ * directory.
  */
 class WeekInMinutesTest {
     private static final long BYTES = Long.getLong("braid.week.bytes", 10L << 20);
@@ -42,7 +43,7 @@ class WeekInMinutesTest {
     private static final long STEP_MS = HOUR_MS;
     private static final int STEPS = 7 * 24;
     private static final long[] RETENTION_HOURS = {1, 2, 4, 8, 16, 24, 48, 72, 120, 168};
-    /** Every tenth topic is kept by size. */
+    /** Every tenth topic uses size-based retention. */
     private static final int BY_SIZE = 10;
 
     private static final double MAX_DISK = 2.2;
@@ -69,7 +70,7 @@ class WeekInMinutesTest {
 
     private record Batch(long lastOffset, int bytes) {}
 
-    /** A log, and what is live in it. */
+    /** A log and its live data. */
     private final class Shard {
         final int id;
         final SharedLog log;
@@ -124,7 +125,7 @@ class WeekInMinutesTest {
             measure();
         }
 
-        /** Sealed segments and their indexes, half-written ones included. */
+        /** Measures the sealed segments and their indexes, including incomplete files. */
         void measure() {
             long bytes = 0;
             try {
@@ -212,8 +213,8 @@ class WeekInMinutesTest {
         }
         assertThat(events.rewritten).isNotEmpty();
         assertThat(events.failures).isEmpty();
-        assertThat(written).as("bytes written by byte appended").isLessThan(MAX_WRITTEN);
-        assertThat(worstDisk).as("disk use by live bytes").isLessThan(MAX_DISK);
+        assertThat(written).as("bytes written per byte appended").isLessThan(MAX_WRITTEN);
+        assertThat(worstDisk).as("disk usage per live byte").isLessThan(MAX_DISK);
     }
 
     private static RewriteConfig withoutRate(RewriteConfig config) {

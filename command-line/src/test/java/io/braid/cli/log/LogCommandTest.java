@@ -119,7 +119,7 @@ class LogCommandTest {
         assertThat(lines(good)).hasSize(1);
         assertThat(good.out()).startsWith("good: 1 shards, 1 segments, 4 entries, ");
         assertThat(bad.code()).isEqualTo(1);
-        assertThat(bad.out()).contains(segment + " at ").contains("no good entry up to ");
+        assertThat(bad.out()).contains(segment + " at ").contains("no valid entry up to ");
         assertThat(lines(bad).get(lines(bad).size() - 1)).contains("problems in 1 shards");
     }
 

@@ -52,7 +52,8 @@ public final class OffsetMap {
      */
     public OffsetMap(long maxBytes, double loadFactor, byte[] salt) {
         if (loadFactor <= 0 || loadFactor >= 1) {
-            throw new IllegalArgumentException("the load factor must be between 0 and 1 exclusive, but is " + loadFactor);
+            throw new IllegalArgumentException(
+                    "the load factor must be between 0 and 1 exclusive, but is " + loadFactor);
         }
         this.maxSlots = (int) Math.max(8, Math.min(MAX_SLOTS, maxBytes / ENTRY_BYTES));
         this.loadFactor = loadFactor;

@@ -24,7 +24,8 @@ public record RewriteConfig(
             throw new IllegalArgumentException("rates, ages and intervals must be positive");
         }
         if (!(minDeadRatio > 0 && minDeadRatio <= 1) || mergeSegments < 2) {
-            throw new IllegalArgumentException("minDeadRatio must be above 0 and at most 1, and mergeSegments must be at least 2");
+            throw new IllegalArgumentException(
+                    "minDeadRatio must be above 0 and at most 1, and mergeSegments must be at least 2");
         }
     }
 

@@ -59,8 +59,8 @@ public final class SnapshotInstall implements AutoCloseable {
         takeOver(manifest);
         long bytes = missingBytes();
         if (!directory.hasSpace(bytes)) {
-            throw new LogFullException(
-                    "log directory " + directory.path() + " has no space for the remaining " + bytes + " bytes of the snapshot");
+            throw new LogFullException("log directory " + directory.path() + " has no space for the remaining " + bytes
+                    + " bytes of the snapshot");
         }
     }
 
@@ -121,7 +121,8 @@ public final class SnapshotInstall implements AutoCloseable {
         }
         if (part == null || at != position || bytes.remaining() > file.length() - at) {
             abandonPart();
-            throw new CorruptRunException(bytes.remaining() + " bytes at position " + at + " are out of sequence or out of range for " + file);
+            throw new CorruptRunException(bytes.remaining() + " bytes at position " + at
+                    + " are out of sequence or out of range for " + file);
         }
         crc.update(bytes.duplicate());
         position += bytes.remaining();

@@ -63,7 +63,8 @@ public final class EntryBatch {
         if (v2Batch.remaining() < BatchHeader.SIZE
                 || BatchHeader.magic(v2Batch, at) != BatchHeader.MAGIC
                 || BatchHeader.sizeInBytes(v2Batch, at) != v2Batch.remaining()) {
-            throw new IllegalArgumentException("the buffer of " + v2Batch.remaining() + " bytes does not hold exactly one v2 record batch");
+            throw new IllegalArgumentException(
+                    "the buffer of " + v2Batch.remaining() + " bytes does not hold exactly one v2 record batch");
         }
         if (v2Batch.remaining() > MAX_BATCH_BYTES) {
             throw new IllegalArgumentException("a batch of " + v2Batch.remaining() + " bytes is too large for a log");

@@ -56,7 +56,8 @@ public final class ReplicatedRun {
             checkedTo = walk.position();
         }
         if (walk.position() != bytes.limit()) {
-            throw new CorruptRunException("the run is truncated after " + checkedTo + " of " + bytes.limit() + " bytes");
+            throw new CorruptRunException(
+                    "the run is truncated after " + checkedTo + " of " + bytes.limit() + " bytes");
         }
     }
 
@@ -72,7 +73,8 @@ public final class ReplicatedRun {
             throw new CorruptRunException("entry " + lsn + " is a truncation");
         }
         if (EntryHeader.leaderEpoch(bytes, header) < lastEpoch) {
-            throw new CorruptRunException("entry " + lsn + " has epoch " + EntryHeader.leaderEpoch(bytes, header) + " after epoch " + lastEpoch);
+            throw new CorruptRunException("entry " + lsn + " has epoch " + EntryHeader.leaderEpoch(bytes, header)
+                    + " after epoch " + lastEpoch);
         }
         if (type == EntryType.BATCH) {
             checkBatch(header, lsn, partitions);
@@ -96,7 +98,8 @@ public final class ReplicatedRun {
                 EntryHeader.topicIdLsb(bytes, header),
                 EntryHeader.partition(bytes, header));
         if (row >= 0 && baseOffset < partitions.nextOffset(row)) {
-            throw new CorruptRunException("entry " + lsn + " starts at offset " + baseOffset + ", below the log end offset " + partitions.nextOffset(row));
+            throw new CorruptRunException("entry " + lsn + " starts at offset " + baseOffset
+                    + ", below the log end offset " + partitions.nextOffset(row));
         }
         batches++;
     }

@@ -74,7 +74,8 @@ final class CompactedPartitionIndex extends PartitionIndex {
     @Override
     public BatchCursor from(long offset) throws IOException {
         return offset >= oldestOffsetInMemory()
-                ? appended.from(offset) // in-memory segments are neither compacted nor deleted while this view is in use
+                ? appended.from(
+                        offset) // in-memory segments are neither compacted nor deleted while this view is in use
                 : verified(all -> all.from(offset)).verifiedBy(segments);
     }
 

@@ -138,7 +138,11 @@ final class SegmentInspection {
         }
         boolean sealed = !segment.is(UNSEALED);
         if (sealed || step == EntryScanner.Step.INVALID) {
-            problem(tally, segment.path(), at, "no valid entry after this position" + (sealed ? "" : "; the log may end here"));
+            problem(
+                    tally,
+                    segment.path(),
+                    at,
+                    "no valid entry after this position" + (sealed ? "" : "; the log may end here"));
         }
         return false;
     }
@@ -213,7 +217,8 @@ final class SegmentInspection {
                         tally,
                         segment.path(),
                         position,
-                        "offset " + lastOffset + " of " + HeldBatches.partition(idMsb, idLsb, partition) + " is beyond the checkpoint's log end offset " + table.nextOffset(row));
+                        "offset " + lastOffset + " of " + HeldBatches.partition(idMsb, idLsb, partition)
+                                + " is beyond the checkpoint's log end offset " + table.nextOffset(row));
             }
         }
     }
@@ -294,13 +299,15 @@ final class SegmentInspection {
                         tally,
                         segment.path(),
                         bytes,
-                        "ends here instead of at " + index.info().endPosition() + "; the missing part held " + HeldBatches.describe(index, bytes, Long.MAX_VALUE));
+                        "ends here instead of at " + index.info().endPosition() + "; the missing part held "
+                                + HeldBatches.describe(index, bytes, Long.MAX_VALUE));
             } else if (!known.hasSameBatches(tally)) {
                 problem(
                         tally,
                         path,
                         0,
-                        "lists " + known.indexable() + " batches, but the segment has " + tally.indexable() + (known.indexable() == tally.indexable() ? " different ones" : ""));
+                        "lists " + known.indexable() + " batches, but the segment has " + tally.indexable()
+                                + (known.indexable() == tally.indexable() ? " different ones" : ""));
             }
         } catch (NoSuchFileException e) {
             if ((segment.isSorted() || segment.ordinal() < unindexedFrom) && tally.isLive()) {

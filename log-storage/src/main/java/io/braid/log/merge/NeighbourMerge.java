@@ -68,7 +68,8 @@ final class NeighbourMerge implements MergeOutput {
         for (int i = 1; i < inputs.size(); i++) {
             if (inputs.get(i - 1).endLsn() > inputs.get(i).firstLsn()
                     || inputs.get(i - 1).lastOrdinal() >= inputs.get(i).ordinal()) {
-                throw new IllegalArgumentException(inputs.get(i - 1).info() + " does not precede " + inputs.get(i).info());
+                throw new IllegalArgumentException(inputs.get(i - 1).info() + " does not precede "
+                        + inputs.get(i).info());
             }
         }
     }

@@ -177,7 +177,8 @@ final class PartitionSource implements BatchSource, AutoCloseable {
                 && BatchHeader.sizeInBytes(window, at) == size
                 && BatchHeader.verifyCrc(window, at, size);
         if (!good) {
-            throw new CorruptBatchException("segment " + batch.segment() + " has no valid batch with base offset " + batch.baseOffset() + " at " + position);
+            throw new CorruptBatchException("segment " + batch.segment() + " has no valid batch with base offset "
+                    + batch.baseOffset() + " at " + position);
         }
         return window.duplicate().limit(at + size).position(at);
     }

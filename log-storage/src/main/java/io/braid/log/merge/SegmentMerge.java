@@ -65,7 +65,8 @@ final class SegmentMerge {
         if (BatchHeader.sizeInBytes(bytes, at) != bytes.remaining()
                 || BatchHeader.baseOffset(bytes, at) != was.baseOffset()
                 || BatchHeader.lastOffset(bytes, at) != was.lastOffset()) {
-            throw new IllegalArgumentException("the replacement for " + was + " has different offsets or an invalid length");
+            throw new IllegalArgumentException(
+                    "the replacement for " + was + " has different offsets or an invalid length");
         }
         output.add(batch.lsn(), bytes);
     }

@@ -308,8 +308,8 @@ public final class PartitionView implements ReadableRecords {
         file.readFully(entry, at.position() - EntryHeader.SIZE);
         entry.clear();
         if (EntryHeader.crcCoverage(entry, 0) != entry.limit() || !EntryHeader.verifyCrc(entry, 0, new CRC32C())) {
-            throw new CorruptBatchException(
-                    file.path().getFileName() + ": no valid entry header before the batch at position " + at.position());
+            throw new CorruptBatchException(file.path().getFileName()
+                    + ": no valid entry header before the batch at position " + at.position());
         }
         return EntryHeader.lsn(entry, 0);
     }

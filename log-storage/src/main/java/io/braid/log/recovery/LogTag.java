@@ -48,7 +48,8 @@ public final class LogTag {
                                 0,
                                 files.properties(),
                                 0,
-                                "missing or corrupt; rewritten with the tag of the entries in " + segment.path().getFileName());
+                                "missing or corrupt; rewritten with the tag of the entries in "
+                                        + segment.path().getFileName());
                 files.writeTag(context.shard(), found.getAsInt());
                 return found.getAsInt();
             }

@@ -72,7 +72,8 @@ final class SealedSegments {
                         || IndexRepair.compacted(
                                 file, info, named.run(), segments.compacted(), logTag, damage(named, file));
                 if (!usable) {
-                    report.damage(named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no valid batch");
+                    report.damage(
+                            named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no valid batch");
                     continue;
                 }
                 if (Files.size(file) < info.endPosition()) {

@@ -88,7 +88,8 @@ public final class RowFile implements AutoCloseable {
         }
         short version = header.getShort(RowFileFormat.FORMAT_VERSION);
         if (version != RowFileFormat.VERSION) {
-            throw damaged("has format version " + version + ", but only version " + RowFileFormat.VERSION + " is supported");
+            throw damaged(
+                    "has format version " + version + ", but only version " + RowFileFormat.VERSION + " is supported");
         }
         stamp = header.getLong(RowFileFormat.STAMP);
         checkCrc(0, header, new PageCrc());

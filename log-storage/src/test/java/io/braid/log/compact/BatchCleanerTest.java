@@ -41,7 +41,7 @@ class BatchCleanerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMarkerKeepsItsTypeAndTimestampWhenItGetsADeleteHorizon(boolean commit) throws IOException {
+    void markerKeepsItsTypeAndTimestampWhenItGetsADeleteHorizon(boolean commit) throws IOException {
         ByteBuffer marker = EndOfTransaction.of(5, (short) 0, commit, 0, 10);
 
         ByteBuffer left =
@@ -54,7 +54,7 @@ class BatchCleanerTest {
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void keepsTheLastOfEachKeyInTheBatchsOwnCodec(CompressionType type) throws IOException {
+    void keepsLastRecordOfEachKeyAndPreservesTheCodec(CompressionType type) throws IOException {
         ByteBuffer batch = Keyed.batch(
                 Compression.of(type).build(),
                 100,
@@ -81,7 +81,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void leavesABatchOfSurvivorsAsItIs() throws IOException {
+    void batchWithOnlySurvivorsIsUnchanged() throws IOException {
         ByteBuffer batch = Keyed.batch(Compression.gzip().build(), 5, 0, record(1, "a", "x"), record(2, "b", "y"));
         newer("a", 5);
         newer("b", 6);
@@ -89,7 +89,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void largeBatchesStayOrGoAsAWhole() throws IOException {
+    void largeBatchesAreKeptOrDroppedEntirely() throws IOException {
         String large = "x".repeat(32 << 10);
         ByteBuffer batch = Keyed.batch(Compression.NONE, 5, 4, record(1, "a", large), record(2, "b", large));
         newer("a", 5);
@@ -130,7 +130,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void keepsOrDropsTheHeaderOfABatchEmptiedBefore() throws IOException {
+    void keepsOrDropsHeaderOfAlreadyEmptyBatch() throws IOException {
         ByteBuffer batch = Keyed.idempotent(30, 77, (short) 3, 40, record(1, "a", "x"));
         newer("a", 99);
         ByteBuffer header = copy(clean(batch, true).orElseThrow());
@@ -150,7 +150,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void aTombstoneGetsAHorizonFirstAndGoesAfterIt() throws IOException {
+    void tombstoneGetsDeleteHorizonAndIsRemovedAfterIt() throws IOException {
         ByteBuffer batch = Keyed.batch(Compression.NONE, 10, 0, record(100, "a", null), record(200, "b", "v"));
         newer("a", 10);
         newer("b", 11);
@@ -170,7 +170,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void recordsBeyondTheMapStayAndThoseWithoutKeyGo() throws IOException {
+    void keepsRecordsBeyondTheMapAndRemovesRecordsWithoutKey() throws IOException {
         ByteBuffer batch = Keyed.batch(
                 Compression.NONE,
                 0,
@@ -185,7 +185,7 @@ class BatchCleanerTest {
     }
 
     @Test
-    void keepsTheBrokersTimeOfABatch() throws IOException {
+    void preservesLogAppendTime() throws IOException {
         ByteBuffer batch = Keyed.batch(Compression.NONE, 0, 0, record(1, "a", "1"), record(2, "b", "2"));
         BatchHeader.setLogAppendTime(batch, 0, 4711);
         newer("a", 50);

@@ -18,11 +18,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
-/** Batches of keyed records, and what they hold as text. */
+/** Builds batches of keyed records and formats their contents. */
 public final class Keyed {
     private Keyed() {}
 
-    /** A record; a null value is a tombstone. */
+    /** Builds a record. A null value makes it a tombstone. */
     public static SimpleRecord record(long timestampMs, String key, String value) {
         return new SimpleRecord(timestampMs, bytes(key), bytes(value));
     }
@@ -102,7 +102,7 @@ public final class Keyed {
                 .next();
     }
 
-    /** Records as {@code offset:key=value@timestamp}. */
+    /** Formats the records as {@code offset:key=value@timestamp}. */
     public static List<String> texts(ByteBuffer batch) {
         List<String> texts = new ArrayList<>();
         for (Record record : read(batch)) {

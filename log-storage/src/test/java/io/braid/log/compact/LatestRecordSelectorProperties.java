@@ -23,12 +23,15 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Rounds of appends and passes with maps of any size, against what a reader of everything would know of each key. */
+/**
+ * Checks rounds of appends and compaction passes, with offset maps of any size, against the latest value of each key in
+ * the full history.
+ */
 class LatestRecordSelectorProperties {
     private static final long DELETE_RETENTION = 100;
 
     private Random random;
-    /** Batches in order; those below {@link #dirtyOffset} went through a pass. */
+    /** The batches in order. Those below {@link #dirtyOffset} have been compacted. */
     private List<ByteBuffer> batches;
 
     private long dirtyOffset;
@@ -36,15 +39,15 @@ class LatestRecordSelectorProperties {
     private long logStart;
     private long nowMs;
     private int epoch;
-    /** Every record ever: offset to key and value. */
+    /** The key and value of every record ever appended, by offset. */
     private final TreeMap<Long, String> all = new TreeMap<>();
-    /** First offset of each epoch. */
+    /** The first offset of each epoch. */
     private final TreeMap<Integer, Long> epochs = new TreeMap<>();
-    /** Last offset of each producer. */
+    /** The last offset of each producer. */
     private final Map<Long, Long> producers = new HashMap<>();
 
     @Property(tries = 150)
-    void noLatestValueIsLostAndNoOffsetMoves(@ForAll long seed, @ForAll @IntRange(min = 1, max = 40) int keys)
+    void noLatestValueIsLostAndNoOffsetChanges(@ForAll long seed, @ForAll @IntRange(min = 1, max = 40) int keys)
             throws IOException {
         begin(seed);
         for (int round = 0; round < 6; round++) {
@@ -60,7 +63,7 @@ class LatestRecordSelectorProperties {
     }
 
     @Property(tries = 50)
-    void onePassWithRoomLeavesOneRecordAKey(@ForAll long seed) throws IOException {
+    void onePassWithLargeEnoughMapLeavesOneRecordPerKey(@ForAll long seed) throws IOException {
         begin(seed);
         append(10);
         pass(1000);
@@ -133,7 +136,7 @@ class LatestRecordSelectorProperties {
             if (verdict != BatchSelector.Verdict.DROP) {
                 made.add(copy(verdict.bytes() == null ? batch : verdict.bytes()));
                 if (random.nextInt(5) == 0) {
-                    // A crash here leaves the new batches so far, and the old ones behind them.
+                    // A crash here leaves the new batches written so far, followed by the remaining old ones.
                     batches = joined(made, old, BatchHeader.lastOffset(batch, 0) + 1);
                     checkLatest();
                     checkOffsets();
@@ -152,7 +155,7 @@ class LatestRecordSelectorProperties {
         return all;
     }
 
-    /** A batch as the rule sees it. */
+    /** Presents a batch to the selector. */
     private record Whole(ByteBuffer bytes) implements BatchSelector.Candidate {
         @Override
         public long topicIdMsb() {
@@ -214,7 +217,7 @@ class LatestRecordSelectorProperties {
         }
     }
 
-    /** What a reader of all that was ever written from the log start on would know: key to value, without tombstones. */
+    /** Returns the latest value of each key in the full history from the log start offset, omitting deleted keys. */
     private Map<String, String> latest() {
         Map<String, String> latest = new HashMap<>();
         all.tailMap(logStart).values().forEach(text -> put(latest, text));

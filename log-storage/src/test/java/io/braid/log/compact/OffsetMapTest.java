@@ -16,7 +16,7 @@ class OffsetMapTest {
     }
 
     @Test
-    void knowsTheGreatestOffsetOfEachKey() {
+    void returnsHighestOffsetOfEachKey() {
         OffsetMap map = new OffsetMap(1 << 20, 0.9, SALT);
         Map<Integer, Long> model = new HashMap<>();
         Random random = new Random(1);
@@ -33,7 +33,7 @@ class OffsetMapTest {
     }
 
     @Test
-    void growsToItsLimitAndThenTakesNoNewKeys() {
+    void growsToItsLimitAndThenRejectsNewKeys() {
         OffsetMap map = new OffsetMap(96 << 10, 0.75, SALT);
         long before = map.bytes();
         int taken = 0;
@@ -61,7 +61,7 @@ class OffsetMapTest {
     }
 
     @Test
-    void doesNotMoveTheKey() {
+    void doesNotChangeKeyBufferPosition() {
         OffsetMap map = new OffsetMap(1 << 10, 0.5, SALT);
         ByteBuffer key = ByteBuffer.wrap(new byte[] {9, 1, 2, 9}, 1, 2);
         map.put(key, 5);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UninterruptedTest {
 
     @Test
-    void anInterruptLeavesTheChannelOpenAndReachesTheCallerAfterwards(@TempDir Path temp) throws IOException {
+    void interruptLeavesChannelOpenAndReachesCallerAfterward(@TempDir Path temp) throws IOException {
         Thread caller = Thread.currentThread();
         try (FileChannel file =
                 FileChannel.open(temp.resolve("f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -34,7 +34,7 @@ class UninterruptedTest {
     }
 
     @Test
-    void theCallerReceivesTheExceptionOfTheWork() {
+    void callerReceivesExceptionThrownByTheWork() {
         IOException failure = new IOException("disk failure");
 
         assertThatThrownBy(() -> Uninterrupted.call(() -> {

@@ -44,7 +44,7 @@ class ActiveIndexTest {
     }
 
     @Test
-    void viewsAreReadWhileTheOwnerAdds() throws InterruptedException {
+    void viewsCanBeReadWhileOwnerAppends() throws InterruptedException {
         int partition = partitions.findOrAdd(1, 1, 0);
         AtomicReference<ActiveIndexView> published = new AtomicReference<>(index.view());
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -77,7 +77,7 @@ class ActiveIndexTest {
     }
 
     @Test
-    void anUndoneAppendIsUnreachable() {
+    void undoneAppendIsUnreachable() {
         int partition = partitions.findOrAdd(1, 1, 0);
         int first = add(partition, 0);
         add(partition, 1);
@@ -101,7 +101,7 @@ class ActiveIndexTest {
     }
 
     @Test
-    void refusesToAddToASegmentBeforeThePartitionsNewest() {
+    void rejectsAppendToSegmentOlderThanPartitionsNewest() {
         int partition = partitions.findOrAdd(1, 1, 0);
         partitions.setNewest(partition, 4, 0);
 

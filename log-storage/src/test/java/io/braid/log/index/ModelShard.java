@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A shard's index under test, driven beside a plain list of batches that says what it should know. */
+/** Drives a shard's index together with a plain list of batches that serves as the reference model. */
 final class ModelShard implements AutoCloseable, SegmentIndexes {
     static final int PARTITIONS = 5;
 
-    /** A batch of the model; segment and position change when segments are merged. */
+    /** A batch in the model. Its segment and position change when segments are merged. */
     record Batch(int partition, BatchLocation at) {}
 
     private record Rolled(ActiveIndexView view, PartitionTableSnapshot partitions) {}
@@ -33,7 +33,7 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
     private int leaderEpoch = 1;
     private long position = 64;
 
-    /** All batches of segments that are not deleted, oldest first. */
+    /** The batches of all segments that have not been deleted, oldest first. */
     final List<Batch> batches = new ArrayList<>();
 
     ModelShard() {
@@ -77,7 +77,7 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
         };
     }
 
-    /** Takes the last append back, unless something else was done since. */
+    /** Undoes the last append if it was the most recent operation. */
     void undoAppend() {
         undo.run();
         undo = () -> {};
@@ -109,7 +109,7 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
         sealed.put(segment, open(file));
     }
 
-    /** When a segment is sealed; of several that were merged, the last one's time counts. */
+    /** Returns a segment's sealing time. A merged segment uses the time of its last input. */
     private static long sealedMs(int segment) {
         return 1000 + segment * 20L;
     }
@@ -140,8 +140,8 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
     }
 
     /**
-     * Merges two neighbours, or rewrites one, as a rewrite would: rows by partition, other positions, one file for
-     * several ordinals.
+     * Merges two adjacent segments or rewrites one: rows are sorted by partition, positions change, and one file may
+     * cover several ordinals.
      */
     void rewrite(int choice) throws IOException {
         SegmentIndex left = choose(choice);

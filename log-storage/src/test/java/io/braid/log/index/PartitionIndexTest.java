@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** All lookups against a plain list, over segments in memory, sealed, deleted and rewritten. */
+/** Checks all lookups against a plain list, with in-memory, sealed, deleted and rewritten segments. */
 class PartitionIndexTest {
     @Property(tries = 120)
     void agreesWithAListOfBatches(@ForAll @Size(max = 400) List<@IntRange(min = 0, max = 0xFFFFFF) Integer> steps)
@@ -147,7 +147,8 @@ class PartitionIndexTest {
                 .mapToLong(BatchLocation::baseOffset)
                 .findFirst();
         OptionalLong end = index.endOfEpoch(epoch);
-        // An epoch that ended before the log start may be answered by a batch that is dead but not deleted.
+        // For an epoch that ended before the log start offset, the lookup may return a dead batch that is not deleted
+        // yet.
         boolean dead = end.isPresent() && end.getAsLong() < logStart;
         if (!dead) {
             assertThat(end).isEqualTo(expected);
@@ -189,7 +190,7 @@ class PartitionIndexTest {
         }
     }
 
-    /** Batches without timestamps are as old as their segment, which is not old at all until it is sealed. */
+    /** Batches without timestamps use their segment's sealing time, and never expire before it is sealed. */
     private static long newestMs(ModelShard shard, BatchLocation batch) {
         if (batch.maxTimestamp() >= 0) {
             return batch.maxTimestamp();

@@ -131,7 +131,7 @@ class SegmentIndexTest {
         }
     }
 
-    /** Puts the index of one segment in the place of {@code run} of them. */
+    /** Replaces the indexes of {@code run} segments with one merged index. */
     private void merge(Map<Integer, SegmentIndex> opened, SegmentIndexes sealed, int first, int run)
             throws IOException {
         int previous = opened.get(first).find(1, 1, 0).orElseThrow().previousSegment();
@@ -193,7 +193,7 @@ class SegmentIndexTest {
         }
     }
 
-    /** Three batches of two partitions of one topic; the second partition is in segment 4, too. */
+    /** Writes three batches in two partitions of one topic. The second partition is also in segment 4. */
     private Path writeExample() throws IOException {
         PartitionTable partitions = new PartitionTable();
         int zero = partitions.findOrAdd(0x0102030405060708L, 0x1112131415161718L, 0);
@@ -217,7 +217,7 @@ class SegmentIndexTest {
     }
 
     @Test
-    void bytesOfTheFormatStayAsTheyAre() throws IOException {
+    void formatMatchesGoldenBytes() throws IOException {
         String golden =
                 new String(getClass().getResourceAsStream("index-v1.txt").readAllBytes(), StandardCharsets.UTF_8);
 
@@ -225,7 +225,7 @@ class SegmentIndexTest {
     }
 
     @Test
-    void theExampleIsReadBack() throws IOException {
+    void exampleIsReadBack() throws IOException {
         try (SegmentIndex index = SegmentIndex.open(writeExample())) {
             assertThat(index.info()).isEqualTo(new SegmentInfo(5, 5, 50, 53, 790, 1_700_000_001_000L));
             assertThat(index.find(0x0102030405060708L, 0x1112131415161718L, 1))
@@ -255,7 +255,7 @@ class SegmentIndexTest {
     }
 
     @Test
-    void damageIsReportedAsCorruptIndex() throws IOException {
+    void corruptionIsReportedAsCorruptIndex() throws IOException {
         Path file = writeExample();
         byte[] bytes = Files.readAllBytes(file);
         for (int at = 0; at < bytes.length; at += 61) {
@@ -274,7 +274,7 @@ class SegmentIndexTest {
     }
 
     @Test
-    void aSegmentWithoutBatchesHasAnIndex() throws IOException {
+    void segmentWithoutBatchesHasAnIndex() throws IOException {
         SegmentIndexWriter.write(file(0), info(0), new PartitionTable().snapshot(), new ActiveIndex(0).view(), NONE);
 
         try (SegmentIndex index = SegmentIndex.open(file(0))) {
@@ -287,7 +287,7 @@ class SegmentIndexTest {
     }
 
     @Test
-    void aRebuiltIndexHasTheSameBytes() throws IOException {
+    void rebuiltIndexHasTheSameBytes() throws IOException {
         Path file = writeExample();
         String written = PageDump.of(file);
         try (SegmentIndex previous = SegmentIndex.open(file(4))) {

@@ -12,7 +12,7 @@ class DirtyPartTest {
 
     @ParameterizedTest
     @CsvSource({
-        // clean, dirty, ratio wanted, max lag,             now,  due
+        // clean, dirty, minimum ratio, max lag, now, due
         "100,     100,   0.5,          9223372036854775807, 9999, false",
         "100,     101,   0.5,          9223372036854775807, 9999, true",
         "0,       1,     0.99,         9223372036854775807, 9999, true",
@@ -22,7 +22,7 @@ class DirtyPartTest {
         "0,       1,     1.0,          500,                 1499, false",
         "0,       1,     1.0,          500,                 1500, true",
     })
-    void isDueByItsShareOrItsAge(long clean, long dirty, double ratio, long maxLag, long now, boolean due) {
+    void isDueByDirtyRatioOrAge(long clean, long dirty, double ratio, long maxLag, long now, boolean due) {
         DirtyPart part = new DirtyPart(clean, dirty, OLDEST);
         assertThat(MergePlanner.isDue(part, new TopicCompaction(ratio, 0, maxLag, 0, Long.MAX_VALUE), now))
                 .isEqualTo(due);

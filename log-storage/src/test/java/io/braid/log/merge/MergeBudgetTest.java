@@ -9,7 +9,7 @@ class MergeBudgetTest {
     private final MergeBudget budget = new MergeBudget(RewriteConfig.defaults());
 
     @Test
-    void moreLogsMayBeginOnceTheLimitIsRaised() {
+    void moreLogsMayStartOnceTheLimitIsRaised() {
         assertThat(budget.enter(1)).isTrue();
         assertThat(budget.enter(2)).isFalse();
 
@@ -20,7 +20,7 @@ class MergeBudgetTest {
     }
 
     @Test
-    void noLogBeginsWhenItIsClosedAndWhoIsAtItGoesOn() {
+    void zeroLimitBlocksNewMergesButNotRunningOnes() {
         assertThat(budget.enter(1)).isTrue();
 
         budget.limit(0, 1 << 20);
@@ -31,7 +31,7 @@ class MergeBudgetTest {
     }
 
     @Test
-    void oneThingAtATimeMergesSegmentsOfALog() {
+    void eachLogRunsOneMergeAtATime() {
         assertThat(budget.enter(1)).isTrue();
         assertThat(budget.enterCompaction(1)).isFalse();
         assertThat(budget.enterCompaction(2)).isTrue();
@@ -44,7 +44,7 @@ class MergeBudgetTest {
     }
 
     @Test
-    void compactionIsPaidWithUpToHalfOfTheRate() {
+    void compactionUsesUpToHalfOfTheRate() {
         budget.limit(1, 1000);
 
         budget.spend(100, 0);
@@ -57,7 +57,7 @@ class MergeBudgetTest {
     }
 
     @Test
-    void aLowerRateHoldsAtOnce() {
+    void lowerRateAppliesImmediately() {
         budget.limit(1, 1000);
 
         assertThat(budget.take(5000, 0)).isEqualTo(1000);

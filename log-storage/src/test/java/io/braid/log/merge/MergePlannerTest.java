@@ -37,25 +37,25 @@ class MergePlannerTest {
     }
 
     @Test
-    void nothingIsDoneToLiveSegments() {
+    void liveSegmentsAreNotMerged() {
         segment(100, 100).segment(100, 60);
         plansNothing();
     }
 
     @Test
-    void whatFreesMostForWhatItCostsComesFirst() {
+    void segmentWithHighestDeadRatioComesFirst() {
         segment(100, 45).segment(100, 100).segment(100, 20).segment(100, 100).segment(100, 30);
         plans(2, 2, Reason.RECLAIM);
     }
 
     @Test
-    void neighboursThatAreWorthItAreTakenInAsLongAsAllFitsIntoASegment() {
+    void qualifyingAdjacentSegmentsAreIncludedWhileTheResultFits() {
         segment(100, 45).segment(100, 30).segment(100, 20).segment(100, 40);
         plans(1, 3, Reason.RECLAIM);
     }
 
     @Test
-    void whatMayNotBeRewrittenIsLeftAndNotPassedOver() {
+    void mergeNeitherIncludesNorSpansIneligibleSegment() {
         segment(100, 10).segment(false, 100, 10, NOW, false).segment(100, 5);
         plans(2, 2, Reason.RECLAIM);
         log.remove(2);
@@ -65,19 +65,19 @@ class MergePlannerTest {
     }
 
     @Test
-    void littleIsNotWorthAFile() {
+    void smallGainDoesNotTriggerAMerge() {
         segment(3, 2);
         plansNothing();
     }
 
     @Test
-    void whatHasBeenDeadForLongIsRewrittenThoughItIsLittle() {
+    void longDeadDataIsRewrittenEvenIfSmall() {
         segment(100, 99).segment(true, 100, 99, NOW - 500_000, false);
         plans(1, 1, Reason.AGE);
     }
 
     @Test
-    void smallNeighboursAreMerged() {
+    void smallAdjacentSegmentsAreMerged() {
         segment(100, 100)
                 .segment(10, 10)
                 .segment(12, 12)
@@ -88,13 +88,13 @@ class MergePlannerTest {
     }
 
     @Test
-    void fewSmallOnesWait() {
+    void tooFewSmallSegmentsAreNotMerged() {
         segment(10, 10).segment(10, 10).segment(10, 10);
         plansNothing();
     }
 
     @Test
-    void aLargeOneIsNotCopiedForTheSakeOfAFewSmallOnes() {
+    void largeSegmentIsNotCopiedForAFewSmallOnes() {
         segment(24, 24).segment(4, 4).segment(4, 4).segment(4, 4);
         plansNothing();
         segment(4, 4);
@@ -102,21 +102,21 @@ class MergePlannerTest {
     }
 
     @Test
-    void scatteredOnesAreSortedOnceTheyAreOld() {
+    void scatteredSegmentsAreSortedOnceTheyAreOld() {
         segment(100, 100).segment(true, 80, 80, -1, true);
         plans(1, 1, Reason.SORT);
         assertThat(PLANNER.plan(log, 700_000, MUCH)).isEmpty();
     }
 
     @Test
-    void nothingLargerThanTheSpaceLeftIsBegun() {
+    void mergeLargerThanFreeSpaceIsNotStarted() {
         segment(100, 20).segment(100, 40);
         assertThat(PLANNER.plan(log, NOW, 19_000)).isEmpty();
         assertThat(PLANNER.plan(log, NOW, 30_000)).isEqualTo(Optional.of(new Plan(0, 0, Reason.RECLAIM)));
     }
 
     @Test
-    void aSegmentHasOnlySoManyBatches() {
+    void mergedSegmentRespectsTheBatchLimit() {
         for (int i = 0; i < 4; i++) {
             log.add(new Candidate(true, 10_000, 9_000, 400, -1, 0, false));
         }

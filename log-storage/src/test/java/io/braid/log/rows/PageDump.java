@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * A file of pages as text, for golden files: each page's bytes up to the zeros at its end, 16 a line, and its
+ * Formats a paged file for golden tests: each page's bytes without trailing zeros, 16 per line, followed by its
  * checksum.
  */
 public final class PageDump {

@@ -14,7 +14,8 @@ class RowChunksTest {
     private record Taken(RowView view, List<Long> rows) {}
 
     @Property(tries = 100)
-    void snapshotsKeepWhatTheySaw(@ForAll @Size(max = 800) List<@IntRange(min = 0, max = 0xFFFF) Integer> steps) {
+    void snapshotsAreUnaffectedByLaterWrites(
+            @ForAll @Size(max = 800) List<@IntRange(min = 0, max = 0xFFFF) Integer> steps) {
         RowChunks chunks = new RowChunks(11);
         List<Long> model = new ArrayList<>();
         List<Taken> taken = new ArrayList<>();
@@ -40,7 +41,7 @@ class RowChunksTest {
     }
 
     @Test
-    void fieldsOfARowDoNotTouchOneAnother() {
+    void fieldsOfARowDoNotOverlap() {
         RowChunks chunks = new RowChunks(15);
         chunks.ensure(1000);
         for (int row = 0; row < 1000; row++) {

@@ -18,7 +18,7 @@ class RowFileTest {
     private static final long MAGIC = 0x5445535446494C45L;
     private static final Set<Integer> KNOWN = Set.of(2, 3);
 
-    /** What a damaged file is reported with. */
+    /** The exception that reports a corrupt file. */
     private static final class DamagedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -81,7 +81,7 @@ class RowFileTest {
     }
 
     @Property(tries = 300)
-    void anyChangedByteIsNoticed(
+    void anyChangedByteIsDetected(
             @ForAll @IntRange(min = 0, max = 4 * 4096 - 1) int at, @ForAll @IntRange(min = 1, max = 255) int flip)
             throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
@@ -98,7 +98,8 @@ class RowFileTest {
     }
 
     @Property(tries = 100)
-    void aFileCutAnywhereIsNoticed(@ForAll @IntRange(min = 0, max = 4 * 4096 - 1) int bytes) throws IOException {
+    void truncationAtAnyPositionIsDetected(@ForAll @IntRange(min = 0, max = 4 * 4096 - 1) int bytes)
+            throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = directory.path().resolve("rows");
             write(file, 100, 30, 1000);
@@ -109,7 +110,7 @@ class RowFileTest {
     }
 
     @Test
-    void pagesOfAnotherPlaceAreNoticed() throws IOException {
+    void misplacedPagesAreDetected() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = directory.path().resolve("rows");
             write(file, 100, 0, 1500);
@@ -117,19 +118,19 @@ class RowFileTest {
             System.arraycopy(bytes, 4096, bytes, 2 * 4096, 4096);
             Files.write(file, bytes);
 
-            assertThatThrownBy(() -> readAll(file, 0, 1500)).hasMessageContaining("wrong checksum in page 2");
+            assertThatThrownBy(() -> readAll(file, 0, 1500)).hasMessageContaining("checksum mismatch in page 2");
         }
     }
 
     @Test
-    void anUnknownSectionIsSkippedUnlessItIsRequired() throws IOException {
+    void unknownSectionIsSkippedUnlessRequired() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = directory.path().resolve("rows");
             writeEmpty(file, new Section(9, 8, false, 0, 0));
             open(file).close();
 
             writeEmpty(file, new Section(9, 8, true, 0, 0));
-            assertThatThrownBy(() -> open(file)).hasMessageContaining("needs section type 9");
+            assertThatThrownBy(() -> open(file)).hasMessageContaining("requires section type 9");
         }
     }
 
@@ -140,7 +141,7 @@ class RowFileTest {
     }
 
     @Test
-    void aFileOfANewerVersionIsRefusedWithItsVersion() throws IOException {
+    void newerFormatVersionIsRejected() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = directory.path().resolve("rows");
             write(file, 100, 30, 1000);
@@ -148,12 +149,13 @@ class RowFileTest {
             bytes[RowFileFormat.FORMAT_VERSION + 1] = 2;
             Files.write(file, bytes);
 
-            assertThatThrownBy(() -> open(file)).hasMessageContaining("format version 2, known is 1");
+            assertThatThrownBy(() -> open(file))
+                    .hasMessageContaining("format version 2, but only version 1 is supported");
         }
     }
 
     @Test
-    void withoutCommitNothingStays() throws IOException {
+    void closeWithoutCommitLeavesNoFile() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = directory.path().resolve("rows");
             try (RowFileWriter writer = new RowFileWriter(file, MAGIC, 1, List.of(Section.of(2, 8, 10)))) {

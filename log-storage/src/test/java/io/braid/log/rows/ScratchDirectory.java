@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A directory for one test, in memory where the machine has such a file system: properties write thousands of forced
- * files.
+ * A temporary directory for one test. It uses an in-memory file system if available, because property tests fsync
+ * thousands of files.
  */
 public final class ScratchDirectory implements AutoCloseable {
     private final Path path;

@@ -11,13 +11,13 @@ class RecentWritesTest {
     private final RecentWrites recent = new RecentWrites();
 
     @Test
-    void nothingOfAFileThatThisProcessHasNotWrittenIsRecent() {
+    void nothingIsRecentBeforeTheFirstWrite() {
         assertThat(recent.covers(0, 0)).isFalse();
         assertThat(recent.covers(Long.MAX_VALUE, 0)).isFalse();
     }
 
     @Test
-    void whatIsYoungIsRecentAndWhatIsOldIsNotAtAnyPaceOfWrites() {
+    void distinguishesRecentFromOldWritesAtAnyWriteRate() {
         Random random = new Random(1);
         List<Long> writtenNs = new ArrayList<>(); // by position
         long nowNs = Long.MAX_VALUE - 100 * RecentWrites.OLD_NS; // the clock wraps around

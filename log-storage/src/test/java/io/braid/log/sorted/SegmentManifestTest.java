@@ -16,7 +16,7 @@ class SegmentManifestTest {
     private static final SegmentManifest MANIFEST = new SegmentManifest(9, 2410, List.of(SECOND, FIRST));
 
     @Test
-    void isTheTextThatTheDocumentationShows() {
+    void textMatchesTheDocumentedExample() {
         assertThat(MANIFEST.text())
                 .isEqualTo("version=2\nnext=9\ngone=2410\nsorted=7 0 3 5 1200 2410 53211044 sorted-0000000007.log\n"
                         + "sorted=8 1073741832 1073741832 1073741832 1300 2300 911360 sorted-0000000008.log\ncrc="
@@ -26,7 +26,7 @@ class SegmentManifestTest {
     }
 
     @Test
-    void noBitOfItMayChange() {
+    void anyFlippedBitIsDetected() {
         byte[] bytes = MANIFEST.text().getBytes(StandardCharsets.ISO_8859_1);
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
             byte[] flipped = bytes.clone();
@@ -42,7 +42,7 @@ class SegmentManifestTest {
     }
 
     @Test
-    void aNewSegmentTakesThePlaceOfAllThatItCovers() {
+    void newSegmentReplacesAllSegmentsThatItCovers() {
         Sorted merged = new Sorted(9, 0, 3, 9, 1200, 3100, 2000, "sorted-0000000009.log");
         assertThat(MANIFEST.with(List.of(merged)).segments()).containsExactly(merged, SECOND);
         assertThat(MANIFEST.with(List.of(merged)).next()).isEqualTo(10);
@@ -52,18 +52,18 @@ class SegmentManifestTest {
     }
 
     @Test
-    void segmentsThatOverlapAreRefused() {
+    void overlappingSegmentsAreRejected() {
         Sorted overlapping = new Sorted(10, 0, 5, 6, 2000, 2500, 1, "sorted-0000000010.log");
         assertThatThrownBy(() -> MANIFEST.with(List.of(overlapping))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void filesOutsideOfTheLogAreRefused() {
+    void filesOutsideTheLogAreRejected() {
         assertThatThrownBy(() -> new Sorted(1, 0, 1, 1, 0, 1, 1, "../1.log"))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** As release 83ae5b0 wrote it. */
+    /** The format written by release 83ae5b0. */
     @Test
     void readsTheFirstVersion() {
         String text = "version=1\nnext=8\ngone=2410\nsegment=3 5 1200 2410 7 53211044\n";

@@ -30,7 +30,10 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** What a sorted segment holds is found by its index, by a walk without it, and, as far as it is there, in a damaged file. */
+/**
+ * Checks that a sorted segment can be read through its index and by a scan, and that a scan recovers the intact parts
+ * of a corrupt file.
+ */
 class SortedFileTest {
     private static final int TAG = 0x1234abcd;
 
@@ -74,7 +77,7 @@ class SortedFileTest {
         return file;
     }
 
-    /** Collects what a walk finds. */
+    /** Collects the results of a scan. */
     private static final class Found implements SortedFile.Visitor {
         final TreeMap<PartitionKey, List<Entry>> all = new TreeMap<>();
         final List<String> damage = new ArrayList<>();
@@ -101,7 +104,7 @@ class SortedFileTest {
     }
 
     @Property(tries = 60)
-    void whatWasWrittenIsFound(@ForAll long seed) throws IOException {
+    void readsBackWhatWasWritten(@ForAll long seed) throws IOException {
         Map<PartitionKey, List<Entry>> all = entries(new Random(seed));
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = write(directory.path(), 7, all);
@@ -128,7 +131,7 @@ class SortedFileTest {
         }
     }
 
-    /** A partition is one range of the file. */
+    /** Checks that a partition is one contiguous range of the file. */
     private static void checkRun(SegmentIndex index, PartitionKey key, List<Entry> wanted, byte[] bytes)
             throws IOException {
         DirectoryEntry entry =
@@ -145,7 +148,7 @@ class SortedFileTest {
     }
 
     @Property(tries = 60)
-    void aDamagedFileGivesNothingThatWasNotWritten(@ForAll long seed) throws IOException {
+    void corruptFileYieldsOnlyBatchesThatWereWritten(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         Map<PartitionKey, List<Entry>> all = entries(random);
         try (ScratchDirectory directory = new ScratchDirectory()) {
@@ -171,9 +174,9 @@ class SortedFileTest {
         }
     }
 
-    /** Somebody who has nothing but the length of the file, as in an object store. */
+    /** Simulates a reader that knows only the file's length, as with an object store. */
     @Test
-    void twoReadsOpenItAndOneMoreReadsARun() throws IOException {
+    void opensWithTwoReadsAndReadsARunWithOneMore() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Map<PartitionKey, List<Entry>> all = entries(new Random(1));
             ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(write(directory.path(), 7, all)));
@@ -191,9 +194,9 @@ class SortedFileTest {
         }
     }
 
-    /** What a later release may add: it is passed over unless it says that it must be understood. */
+    /** A later release may add section types. They are skipped unless marked as required. */
     @Test
-    void sectionsOfOtherKindsArePassedOver() throws IOException {
+    void unknownSectionsAreSkipped() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Map<PartitionKey, List<Entry>> all = entries(new Random(1));
             Path file = write(directory.path(), 7, all);
@@ -223,7 +226,7 @@ class SortedFileTest {
     }
 
     @Test
-    void bytesOfTheFormatStayAsTheyAre() throws IOException {
+    void formatMatchesGoldenBytes() throws IOException {
         TreeMap<PartitionKey, List<Entry>> all = new TreeMap<>();
         all.put(new PartitionKey(1, 2, 0), List.of(new Entry(1201, batch(10, 1, 5)), new Entry(1203, batch(11, 1, 6))));
         all.put(new PartitionKey(1, 2, 4), List.of(new Entry(-1, batch(7, 2, 0))));
@@ -235,7 +238,7 @@ class SortedFileTest {
         }
     }
 
-    /** 16 bytes a line, without lines of zeros. */
+    /** Formats 16 bytes per line, omitting lines of zeros. */
     private static String dump(byte[] bytes) {
         HexFormat hex = HexFormat.ofDelimiter(" ");
         StringBuilder dump = new StringBuilder();

@@ -24,7 +24,7 @@ class CheckpointTest {
         return Checkpoint.read(file, Long.MAX_VALUE, 42);
     }
 
-    /** Everything that is in the tables, as text. */
+    /** Formats the entire contents of the tables. */
     private static List<String> contents(PartitionTable partitions, ProducerTable producers, EpochTable epochs) {
         List<String> contents = new ArrayList<>();
         for (int i = 0; i < epochs.size(); i++) {
@@ -51,7 +51,7 @@ class CheckpointTest {
     }
 
     @Property(tries = 100)
-    void isReadAsTheTablesWereWhenItWasTaken(
+    void restoresTheTablesAsOfTheSnapshot(
             @ForAll @Size(max = 700) List<@IntRange(min = 0, max = 0xFFFFFF) Integer> steps) throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = directory.path().resolve("checkpoint");
@@ -130,7 +130,7 @@ class CheckpointTest {
     }
 
     @Test
-    void bytesOfTheFormatStayAsTheyAre() throws IOException {
+    void formatMatchesGoldenBytes() throws IOException {
         String golden =
                 new String(getClass().getResourceAsStream("checkpoint-v1.txt").readAllBytes(), StandardCharsets.UTF_8);
         try (ScratchDirectory directory = new ScratchDirectory()) {
@@ -138,7 +138,7 @@ class CheckpointTest {
         }
     }
 
-    /** The example with an open transaction in the second partition, and one that was aborted in the first. */
+    /** Writes the example with an aborted transaction in the first partition and an open one in the second. */
     private static Path writeTransactions(ScratchDirectory directory) throws IOException {
         Path file = directory.path().resolve("checkpoint");
         LogTables tables = LogTables.empty(Long.MAX_VALUE, 1);
@@ -150,7 +150,7 @@ class CheckpointTest {
     }
 
     @Test
-    void transactionsAreInSectionsOfTheirOwn() throws IOException {
+    void transactionsAreStoredInSeparateSections() throws IOException {
         String golden = new String(
                 getClass().getResourceAsStream("checkpoint-transactions.txt").readAllBytes(), StandardCharsets.UTF_8);
         try (ScratchDirectory directory = new ScratchDirectory()) {
@@ -172,7 +172,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aPartitionInAnUnindexedSegmentIsKeptWithItsSegmentBefore() throws IOException {
+    void partitionInUnindexedSegmentIsStoredWithItsPreviousSegment() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             PartitionTable partitions =
                     read(writeExample(directory)).checkpoint().orElseThrow().tables().partitions;
@@ -186,7 +186,7 @@ class CheckpointTest {
     }
 
     @Property(tries = 300)
-    void damageIsAReasonAndNoException(
+    void corruptionIsReturnedInsteadOfThrown(
             @ForAll @IntRange(min = 0, max = 5 * 4096 - 1) int at, @ForAll @IntRange(min = 1, max = 255) int flip)
             throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
@@ -208,7 +208,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aMissingFileIsNoDamage() {
+    void missingFileIsNotCorruption() {
         Checkpoint.Loaded loaded = read(Path.of("/nowhere/checkpoint"));
 
         assertThat(loaded.checkpoint()).isEmpty();
@@ -216,7 +216,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aDirectoryInItsPlaceIsDamage() throws IOException {
+    void directoryInsteadOfFileIsCorruption() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             assertThat(read(directory.path()).damage()).isPresent();
         }

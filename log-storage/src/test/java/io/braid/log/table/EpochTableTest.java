@@ -16,7 +16,7 @@ class EpochTableTest {
     }
 
     @Test
-    void anEpochEndsWhereTheNextGreaterOneStarts() {
+    void epochEndsWhereTheNextHigherOneStarts() {
         EpochTable epochs = table();
 
         assertThat(epochs.endLsn(0, 99)).isZero();
@@ -28,7 +28,7 @@ class EpochTableTest {
     }
 
     @Test
-    void findsTheEpochBelowAnotherAndOfAnLsn() {
+    void findsFloorEpochAndEpochOfAnLsn() {
         EpochTable epochs = table();
 
         assertThat(epochs.floorEpoch(0)).isEqualTo(-1);
@@ -41,7 +41,7 @@ class EpochTableTest {
     }
 
     @Test
-    void truncationForgetsEpochsThatStartAtOrAboveIt() {
+    void truncationRemovesEpochsThatStartAtOrAboveIt() {
         EpochTable epochs = table();
         EpochTable copy = epochs.copy();
 
@@ -54,7 +54,7 @@ class EpochTableTest {
     }
 
     @Test
-    void refusesEpochsAndLsnsThatGoBackwards() {
+    void rejectsDecreasingEpochsAndLsns() {
         assertThatThrownBy(() -> table().start(6, 50)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> table().start(8, 39)).isInstanceOf(IllegalArgumentException.class);
     }

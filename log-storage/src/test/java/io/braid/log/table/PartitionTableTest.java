@@ -20,7 +20,7 @@ class PartitionTableTest {
         static final Values NEW = new Values(0, 0, 0, -1, -1);
     }
 
-    /** Sixteen topics, some of which differ in one half of the id only, of 32 partitions. */
+    /** Maps a number to one of 16 topics with 32 partitions each. Some topic ids differ in only one half. */
     private static Key key(int number) {
         int topic = number & 15;
         return new Key(0x1000L + (topic & 3), -7L * (topic >> 2), (number >> 4) & 31);
@@ -109,7 +109,7 @@ class PartitionTableTest {
     }
 
     @Test
-    void rowsOfARemovedTopicAreUsedAgain() {
+    void rowsOfRemovedTopicAreReused() {
         PartitionTable table = new PartitionTable();
         for (int partition = 0; partition < 1000; partition++) {
             table.findOrAdd(1, 1, partition);
@@ -128,7 +128,7 @@ class PartitionTableTest {
     }
 
     @Test
-    void refusesANegativePartition() {
+    void rejectsNegativePartition() {
         assertThatThrownBy(() -> new PartitionTable().findOrAdd(1, 1, -1)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -136,7 +136,7 @@ class ProducerTableTest {
     }
 
     @Test
-    void aPartitionWithManyProducersIsFoundQuickly() {
+    void lookupIsFastInPartitionWithManyProducers() {
         addPartitions(1);
         ProducerTable table = new ProducerTable(partitions, NO_CAP, 42);
         for (long producerId = 0; producerId < 200_000; producerId++) {
@@ -149,7 +149,7 @@ class ProducerTableTest {
     }
 
     @Test
-    void aboveTheCapIdleProducersAreEvicted() {
+    void idleProducersAreEvictedAboveTheLimit() {
         addPartitions(100);
         ProducerTable table = new ProducerTable(partitions, 1000 * ProducerRow.BYTES, 42);
         for (int i = 0; i < 20_000; i++) {
@@ -165,7 +165,7 @@ class ProducerTableTest {
     }
 
     @Test
-    void expiryInStepsVisitsEveryPartitionOnce() {
+    void incrementalExpirationVisitsEveryPartitionOnce() {
         addPartitions(10);
         ProducerTable table = new ProducerTable(partitions, NO_CAP, 42);
         for (int partition = 0; partition < 10; partition++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Zeros come ahead of what is appended, and never upon it. */
+/** Checks that zeros are written ahead of appends and never overwrite them. */
 class PagesAheadTest {
     private static final int FILE_BYTES = 8 << 20;
 
@@ -27,7 +27,7 @@ class PagesAheadTest {
     private Path path;
     private FileChannel channel;
 
-    /** A file that is not zero, so that it shows where zeros were written. */
+    /** Fills the file with nonzero bytes, so that written zeros are visible. */
     @BeforeEach
     void open() throws IOException {
         path = temp.resolve("file");
@@ -48,7 +48,7 @@ class PagesAheadTest {
         return ahead;
     }
 
-    /** Where the first and the last zero is; -1 each when there is none. */
+    /** Returns the positions of the first and last zero, or -1 for both if there is none. */
     private int[] zeros() throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         int first = -1;
@@ -63,7 +63,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void whatIsAskedForLiesBehindTheDocumentAndEndsWithAChunk() throws IOException {
+    void requestedRangeFollowsTheDocumentAndEndsAtAChunkBoundary() throws IOException {
         PagesAhead ahead = started();
         ahead.beforeCopy(10_000);
         assertThat(zeros()).containsExactly(-1, -1);
@@ -76,7 +76,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void theOwnerMakesWhatIsNotMadeInTime() throws IOException {
+    void ownerPreparesPagesIfBackgroundIsLate() throws IOException {
         PagesAhead ahead = started();
         ahead.beforeCopy(10_000);
         ahead.beforeCopy(900_000);
@@ -84,7 +84,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void nothingIsMadeForAFileThatWasLeft() throws IOException {
+    void nothingIsWrittenAfterLeavingTheFile() throws IOException {
         PagesAhead ahead = started();
         ahead.beforeCopy(10_000);
         Optional<Runnable> work = ahead.take();
@@ -95,7 +95,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void aLargeDocumentIsPassedOver() throws IOException {
+    void largeDocumentIsSkipped() throws IOException {
         PagesAhead ahead = started();
         ahead.beforeCopy(10_000);
         Optional<Runnable> work = ahead.take();
@@ -105,7 +105,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void nothingLiesBehindTheFilesEnd() throws IOException {
+    void nothingIsWrittenPastTheEndOfTheFile() throws IOException {
         PagesAhead ahead = started();
         ahead.beforeCopy(10_000);
         ahead.beforeCopy(FILE_BYTES - 10);
@@ -114,7 +114,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void notWhereEachAppendIsForced() throws IOException {
+    void disabledWhenEveryAppendIsFsynced() throws IOException {
         PagesAhead ahead = new PagesAhead(false);
         ahead.start(channel, FILE_BYTES);
         ahead.beforeCopy(900_000);
@@ -123,7 +123,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void appendsAreNeverOverwrittenWhoeverIsFaster() throws Exception {
+    void appendsAreNeverOverwrittenInARace() throws Exception {
         ExecutorService background = Executors.newFixedThreadPool(2);
         byte[] expected = new byte[FILE_BYTES - (1 << 20)];
         try {
