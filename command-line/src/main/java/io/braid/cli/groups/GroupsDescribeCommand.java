@@ -31,7 +31,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", arity = "0..*", description = "The group ids. Default: all groups.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "All groups whose ids start with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "All groups whose ids start with this prefix.")
     private String prefix = "";
 
     @Mixin

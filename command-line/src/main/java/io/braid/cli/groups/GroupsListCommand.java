@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(name = "list", description = "List groups with their type and state.", sortOptions = false)
 final class GroupsListCommand implements Callable<Integer> {
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only groups whose ids start with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only groups whose ids start with this prefix.")
     private String prefix = "";
 
     @Option(

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(name = "list", description = "List the rules and their settings.", sortOptions = false)
 final class RulesListCommand implements Callable<Integer> {
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only rules whose prefix starts with this string.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only rules whose prefix starts with this string.")
     private String prefix = "";
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Only rules that apply to a topic with this name.")

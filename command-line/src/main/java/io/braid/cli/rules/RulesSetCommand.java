@@ -16,11 +16,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "set",
-        description = "Configure all topics with a name prefix. Settings that you do not specify remain unchanged.",
+        description =
+                "Create or update the rule for a topic name prefix. Settings that you do not specify remain unchanged.",
         sortOptions = false)
 final class RulesSetCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "PREFIX", description = "The topic name prefix, such as 'devices.'.")
+    @Parameters(
+            index = "0",
+            paramLabel = "PREFIX",
+            description = "The topic name prefix, such as 'devices.' (including the dot).")
     private String prefix;
 
     @Parameters(

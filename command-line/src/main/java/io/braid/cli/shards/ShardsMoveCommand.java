@@ -33,7 +33,7 @@ final class ShardsMoveCommand extends OperatorCommand {
 
     @Option(
             names = "--to",
-            paramLabel = "ID,...",
+            paramLabel = "ID",
             split = ",",
             description = "The complete target replica list, with the preferred leader first.")
     private List<Integer> to = new ArrayList<>();

@@ -41,7 +41,7 @@ final class TopicsCreateCommand implements Callable<Integer> {
 
     @Option(
             names = "--view-of",
-            paramLabel = "TEXT",
+            paramLabel = "PREFIX",
             description = "Create a view: a topic that exposes the records of all topics with this name prefix.")
     private Optional<String> viewOf = Optional.empty();
 

@@ -29,7 +29,7 @@ final class TopicsDeleteCommand implements Callable<Integer> {
 
     @Option(
             names = "--prefix",
-            paramLabel = "TEXT",
+            paramLabel = "PREFIX",
             description = "Delete all non-internal topics whose names start with this prefix. Shows their count and"
                     + " asks for confirmation.")
     private String prefix;

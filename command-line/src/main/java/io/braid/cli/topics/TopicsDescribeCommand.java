@@ -24,7 +24,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topic names. Default: all topics.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "All topics whose names start with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "All topics whose names start with this prefix.")
     private String prefix = "";
 
     @Option(names = "--all-configs", description = "Include configs that have their default value.")

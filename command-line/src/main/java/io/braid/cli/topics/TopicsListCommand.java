@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class TopicsListCommand implements Callable<Integer> {
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names start with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only topics whose names start with this prefix.")
     private String prefix = "";
 
     @Option(names = "--internal", description = "Include internal topics.")

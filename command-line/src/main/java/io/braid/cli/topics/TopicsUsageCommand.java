@@ -34,7 +34,7 @@ final class TopicsUsageCommand implements Callable<Integer> {
     /** The maximum number of sums to keep between the two samples. */
     private static final int MAX_SAMPLED = 100_000;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only topics whose names start with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only topics whose names start with this prefix.")
     private String prefix = "";
 
     @Option(names = "--by-level", description = "Group topics by the name component after the prefix.")

@@ -68,7 +68,7 @@ class QuorumOfNodesTest {
                     .hasMessageContaining("its data belongs to cluster");
             assertThatThrownBy(() -> startBroker(directory.resolve("twice"), "1", voters.replace("1@", "9@")))
                     .isInstanceOf(NodeStartException.class)
-                    .hasMessageContaining("another process runs as broker 1");
+                    .hasMessageContaining("another process is already connected as broker 1");
         }
     }
 
