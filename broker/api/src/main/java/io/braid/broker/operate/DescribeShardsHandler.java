@@ -22,9 +22,12 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeShards: the image of this broker without its topics, but for their names by pool when they are asked for. */
+/**
+ * Handles DescribeShards, which returns this broker's metadata image without topics. On request, it also lists topic
+ * names by pool.
+ */
 public final class DescribeShardsHandler implements AnsweringHandler<DescribeShardsRequest, DescribeShardsResponse> {
-    /** Names of topics that are told of each pool. */
+    /** The maximum number of topic names returned per pool. */
     public static final int MAX_NAMES = 20;
 
     private final MetadataSource metadata;
@@ -32,7 +35,11 @@ public final class DescribeShardsHandler implements AnsweringHandler<DescribeSha
     private final Set<String> gateways;
     private final Executor background;
 
-    /** @param gateways listeners whose clients reach this broker only */
+    /**
+     * Creates the handler.
+     *
+     * @param gateways the listeners whose clients can reach only this broker
+     */
     public DescribeShardsHandler(
             MetadataSource metadata, Authorizer authorizer, Set<String> gateways, Executor background) {
         this.gateways = gateways;

@@ -17,8 +17,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * SubmitCommand from an operator: passed on to the controllers under a request id of this broker. Only commands that concern
- * the placement of shards are taken, everything else has an API of Kafka.
+ * Handles SubmitCommand from an operator by forwarding it to the controllers under a request id of this broker. Only
+ * commands for shard placement are accepted, because Kafka has APIs for everything else.
  */
 public final class OperatorCommandHandler implements AnsweringHandler<SubmitCommandRequest, SubmitCommandResponse> {
     private static final Set<Class<? extends Command>> TAKEN = Set.of(
@@ -46,11 +46,11 @@ public final class OperatorCommandHandler implements AnsweringHandler<SubmitComm
             command = CommandCodec.decode(request.proposal()).command();
         } catch (MalformedException e) {
             return CompletableFuture.completedFuture(
-                    answer(CommandResult.failed(Errors.INVALID_REQUEST, "no command: " + e.getMessage())));
+                    answer(CommandResult.failed(Errors.INVALID_REQUEST, "malformed command: " + e.getMessage())));
         }
         if (!TAKEN.contains(command.getClass())) {
             return CompletableFuture.completedFuture(answer(CommandResult.failed(
-                    Errors.INVALID_REQUEST, command.getClass().getSimpleName() + " is not for operators")));
+                    Errors.INVALID_REQUEST, command.getClass().getSimpleName() + " is not an operator command")));
         }
         return metadata.submit(command).thenApply(OperatorCommandHandler::answer);
     }

@@ -18,13 +18,13 @@ import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Puts the handlers for operators together.
+ * Creates and registers the handlers for operator requests.
  *
- * @param shards what this broker holds
- * @param minInSync min.insync.replicas of a topic
- * @param quorum asks the leading controller
- * @param gateways listeners whose clients reach this broker only
- * @param background a few threads for what looks at everything
+ * @param shards returns the status of this broker's shards
+ * @param minInSync returns min.insync.replicas of a topic
+ * @param quorum queries the active controller
+ * @param gateways the listeners whose clients can reach only this broker
+ * @param background a small pool for requests that scan all topics
  */
 public record OperatorHandlers(
         int nodeId,
@@ -36,7 +36,7 @@ public record OperatorHandlers(
         Set<String> gateways,
         Executor background) {
 
-    /** Adds the APIs of {@link OperatorApis}, and those of Kafka for the same ends. */
+    /** Adds the APIs of {@link OperatorApis} and the related Kafka APIs. */
     public void addTo(HandlerTable.Builder table) {
         add(table, OperatorApis.DESCRIBE_SHARDS, new DescribeShardsHandler(metadata, authorizer, gateways, background));
         add(table, OperatorApis.SHARD_STATS, new ShardStatsHandler(nodeId, authorizer, shards));

@@ -18,7 +18,10 @@ import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** RestartCheck: {@link io.braid.broker.operator.RestartCheck} with what this broker and the leading controller know. */
+/**
+ * Handles RestartCheck by running {@link io.braid.broker.operator.RestartCheck} on the state of this broker and the
+ * active controller.
+ */
 public final class RestartCheckHandler implements AnsweringHandler<RestartCheckRequest, RestartCheckResponse> {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -27,9 +30,11 @@ public final class RestartCheckHandler implements AnsweringHandler<RestartCheckR
     private final Executor background;
 
     /**
-     * @param minInSync min.insync.replicas of a topic
-     * @param quorum asks the leading controller
-     * @param background looks at all topics
+     * Creates the handler.
+     *
+     * @param minInSync returns min.insync.replicas of a topic
+     * @param quorum queries the active controller
+     * @param background runs the scan of all topics
      */
     public RestartCheckHandler(
             MetadataSource metadata,

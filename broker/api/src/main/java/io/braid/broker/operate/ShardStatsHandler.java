@@ -12,13 +12,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ShardStats: what this broker holds of each shard. */
+/** Handles ShardStats, which returns the status of this broker's replicas. */
 public final class ShardStatsHandler implements AnsweringHandler<ShardStatsRequest, ShardStatsResponse> {
     private final int brokerId;
     private final Authorizer authorizer;
     private final Supplier<CompletableFuture<List<ShardStatus>>> shards;
 
-    /** @param shards asks the shards on their threads */
+    /**
+     * Creates the handler.
+     *
+     * @param shards queries each shard on its own thread
+     */
     public ShardStatsHandler(
             int brokerId, Authorizer authorizer, Supplier<CompletableFuture<List<ShardStatus>>> shards) {
         this.brokerId = brokerId;

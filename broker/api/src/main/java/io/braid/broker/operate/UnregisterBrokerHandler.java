@@ -11,7 +11,10 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** UnregisterBroker (KIP-631): refused while the broker runs or holds replicas, which Kafka does not ask. */
+/**
+ * Handles UnregisterBroker (KIP-631). Unlike Kafka, it rejects the request while the broker is running or holds
+ * replicas.
+ */
 public final class UnregisterBrokerHandler
         implements AnsweringHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
     private final MetadataSource metadata;

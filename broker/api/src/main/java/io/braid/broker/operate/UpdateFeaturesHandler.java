@@ -21,12 +21,13 @@ import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatu
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * UpdateFeatures (KIP-584, KIP-1022). There are two features: {@code metadata.version}, which only rises, and {@code
- * transaction.version}. All updates of a request are checked before one is made, and an error is that of the request: single features have results only when all succeed.
+ * Handles UpdateFeatures (KIP-584, KIP-1022) for the two features: {@code metadata.version}, which can only increase,
+ * and {@code transaction.version}. All updates in a request are validated before any is applied. An error fails the
+ * entire request, so per-feature results are returned only on success.
  */
 public final class UpdateFeaturesHandler
         implements AnsweringHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
-    /** From here on a request may only be validated, and the answer has no results of single features. */
+    /** From this version on, a request can be validate-only, and the response has no per-feature results. */
     private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
 
     private final MetadataSource metadata;
@@ -63,7 +64,7 @@ public final class UpdateFeaturesHandler
                 .thenApply(result -> response(version, request, errorOf(result), result.message()));
     }
 
-    /** That which may be refused comes first. */
+    /** Returns the commands, starting with the one that the controller may reject. */
     private static List<Command> commands(UpdateFeaturesRequestData request) {
         List<Command> commands = new ArrayList<>();
         for (FeatureUpdateKey update : request.featureUpdates()) {
@@ -76,42 +77,40 @@ public final class UpdateFeaturesHandler
         return commands;
     }
 
-    /** What is wrong with an update as such; "" when nothing is. */
+    /** Validates one update and returns the problem, or an empty string if there is none. */
     private String problem(FeatureUpdateKey update) {
         boolean ofTransactions = update.feature().equals(TransactionVersion.FEATURE);
         if (!ofTransactions && !update.feature().equals(MetadataVersion.FEATURE)) {
-            return "there is no feature " + update.feature() + ", only " + MetadataVersion.FEATURE + " and "
-                    + TransactionVersion.FEATURE;
+            return "unknown feature " + update.feature() + "; the supported features are " + MetadataVersion.FEATURE + " and " + TransactionVersion.FEATURE;
         }
         FeatureUpdate.UpgradeType type = FeatureUpdate.UpgradeType.fromCode(update.upgradeType());
         if (type == FeatureUpdate.UpgradeType.UNKNOWN) {
-            return "there is no upgrade type " + update.upgradeType();
+            return "unknown upgrade type " + update.upgradeType();
         }
         if (ofTransactions) {
             return transactionProblem(update.maxVersionLevel(), type);
         }
         return type != FeatureUpdate.UpgradeType.UPGRADE
                         && update.maxVersionLevel() > metadata.image().metadataVersion()
-                ? "a downgrade does not raise " + MetadataVersion.FEATURE
+                ? "a downgrade cannot increase " + MetadataVersion.FEATURE
                 : "";
     }
 
     private String transactionProblem(short level, FeatureUpdate.UpgradeType type) {
         if (level < 0 || level > TransactionVersion.LATEST) {
-            return TransactionVersion.FEATURE + " is 0 to " + TransactionVersion.LATEST;
+            return TransactionVersion.FEATURE + " must be from 0 to " + TransactionVersion.LATEST;
         }
         if (metadata.image().metadataVersion() < MetadataVersion.TRANSACTIONS) {
-            return TransactionVersion.FEATURE + " needs " + MetadataVersion.FEATURE + " "
-                    + MetadataVersion.TRANSACTIONS;
+            return TransactionVersion.FEATURE + " requires " + MetadataVersion.FEATURE + " " + MetadataVersion.TRANSACTIONS;
         }
         int rise = level - TransactionVersion.of(metadata.image());
         boolean upgrade = type == FeatureUpdate.UpgradeType.UPGRADE;
         return (rise < 0 && upgrade) || (rise > 0 && !upgrade)
-                ? "that is " + (upgrade ? "a downgrade" : "an upgrade") + " of " + TransactionVersion.FEATURE
+                ? "the requested level is " + (upgrade ? "a downgrade" : "an upgrade") + " of " + TransactionVersion.FEATURE
                 : "";
     }
 
-    /** Kafka refuses every level that cannot be had with one error. */
+    /** Kafka reports every unsupported level with the same error. */
     private static Errors errorOf(CommandResult result) {
         return result.error() == Errors.FEATURE_UPDATE_FAILED ? Errors.INVALID_UPDATE_VERSION : result.error();
     }

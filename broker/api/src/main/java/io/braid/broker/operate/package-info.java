@@ -1,7 +1,8 @@
 /**
- * The cluster as an operator sees and changes it, by requests of our own on the listeners for clients: shards with their
- * replicas, what each broker holds of them, and whether a broker may be stopped. {@link io.braid.broker.operator.OperatorApis}
- * lists the requests; {@link io.braid.broker.operator.RestartCheck} is pure. Handlers run on event loops or on the threads for
- * administration; none blocks.
+ * Braid's own requests on the client listeners for inspecting and managing a cluster: shards and their replicas, the
+ * status of each broker's replicas, and whether a broker can be stopped. {@link io.braid.broker.operator.OperatorApis}
+ * lists the requests; {@link io.braid.broker.operator.RestartCheck} is pure. Handlers run on event loops or on the
+ * administration threads, and never block.
  */
 package io.braid.broker.operate;
+

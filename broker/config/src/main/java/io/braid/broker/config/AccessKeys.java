@@ -7,35 +7,34 @@ import static io.braid.broker.config.ConfigType.require;
 import java.util.Arrays;
 import java.util.List;
 
-/** The keys of a node that say what clients may do. They have Kafka's names. */
+/** The node keys for authorization. They have Kafka's names. */
 public final class AccessKeys {
     private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
     public static final ConfigKey<String> AUTHORIZER = key(
             "authorizer.class.name",
-            ConfigType.of(ConfigType.Wire.STRING, "nothing, or " + STANDARD, name -> {
+            ConfigType.of(ConfigType.Wire.STRING, "empty or " + STANDARD, name -> {
                 require(name.isEmpty() || name.equals(STANDARD));
                 return name;
             }),
             "",
             "",
-            "What decides about requests of clients: ACLs, as Kafka's StandardAuthorizer reads them. Empty: every client may do"
-                    + " everything. Nodes of a cluster should have the same.");
+            "The authorizer for client requests. When set, the node enforces ACLs with the semantics of" + " Kafka's StandardAuthorizer. If empty, all clients may perform all operations. Use the same" + " value on every node of a cluster.");
     public static final ConfigKey<List<String>> SUPER_USERS = key(
             "super.users",
             ConfigType.of(
                     ConfigType.Wire.STRING,
-                    "a list of type:name, separated by semicolons, such as User:admin;User:CN=ops,O=Shop",
+                    "a semicolon-separated list of type:name, such as User:admin;User:CN=ops,O=Shop",
                     AccessKeys::principals),
             "",
             "",
-            "Who may do everything, whatever the ACLs say.");
+            "The principals that may perform all operations, regardless of ACLs.");
     public static final ConfigKey<Boolean> ALLOW_WITHOUT_ACL = key(
             "allow.everyone.if.no.acl.found",
             bool(),
             "false",
             "",
-            "Whether everybody may do everything with topics, groups and so on that no ACL is about.");
+            "Whether all users may access a resource, such as a topic or group, that no ACL matches.");
 
     private AccessKeys() {}
 

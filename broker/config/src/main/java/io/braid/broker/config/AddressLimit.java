@@ -5,13 +5,13 @@ import static io.braid.broker.config.ConfigType.require;
 import java.util.List;
 
 /**
- * How many connections one host may have. Immutable.
+ * The connection limit of one host. Immutable.
  *
- * @param host an address or a name
+ * @param host an IP address or a host name
  */
 public record AddressLimit(String host, int connections) {
 
-    /** Reads {@code 10.0.0.7:100,[::1]:5,build.example:20}, as Kafka writes it; the brackets may be left out. */
+    /** Parses Kafka's format, such as {@code 10.0.0.7:100,[::1]:5,build.example:20}. The brackets are optional. */
     static List<AddressLimit> parseList(String text) {
         return ConfigType.split(text).map(AddressLimit::parse).toList();
     }

@@ -10,21 +10,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The settings of this broker: its file, and over it what AlterConfigs has set. Immutable. */
+/**
+ * The configuration of this broker: the static values, overridden by the dynamic values from AlterConfigs. Immutable.
+ */
 public final class BrokerConfigs {
 
     private static final int MAX_UNKNOWN_NAME = 250;
 
     private final ConfigValues node;
 
-    /**
-     * @param node the values of the broker's file
-     */
+    /** Creates the configuration from the broker's static values. */
     public BrokerConfigs(ConfigValues node) {
         this.node = node;
     }
 
-    /** Every key with its effective value and where it comes from (resource BROKER, name = node id). */
+    /** Returns every key with its effective value and source (resource BROKER, named by the node id). */
     public List<ConfigEntry> describe(DynamicConfigs dynamic) {
         Map<String, ConfigEntry> entries = new LinkedHashMap<>();
         for (ConfigKey<?> key : NodeKeys.TABLE.keys()) {
@@ -33,7 +33,7 @@ public final class BrokerConfigs {
         for (ConfigAlias alias : NodeKeys.TABLE.aliases()) {
             entries.put(alias.name(), entries.get(alias.key().name()).as(alias));
         }
-        for (String name : node.given().keySet()) { // of single listeners
+        for (String name : node.given().keySet()) { // Per-listener keys.
             NodeKeys.TABLE
                     .find(name)
                     .ifPresent(key -> entries.computeIfAbsent(
@@ -50,7 +50,7 @@ public final class BrokerConfigs {
         return List.copyOf(entries.values());
     }
 
-    /** What was set for all brokers (resource BROKER, empty name); nothing else. */
+    /** Returns only the dynamic cluster-wide defaults (resource BROKER with an empty name). */
     public List<ConfigEntry> describeClusterDefaults(Map<String, String> cluster) {
         List<ConfigEntry> entries = new ArrayList<>();
         new TreeMap<>(cluster).forEach((name, value) -> {
@@ -63,19 +63,19 @@ public final class BrokerConfigs {
     }
 
     /**
-     * What is wrong with setting a key while brokers run, for one of them or for all; empty when nothing is. Keys that nobody
-     * here knows may be set, as on Kafka's brokers: tools that configure parts from elsewhere rely on it.
+     * Validates a dynamic update for one broker or for all brokers, and returns the problem, if any. As in Kafka,
+     * unknown keys are accepted, because tools that configure plugins rely on that.
      */
     public Optional<ConfigProblem> checkAlter(String name, String value) {
         Optional<ConfigKey<?>> key = NodeKeys.TABLE.find(name);
         if (key.isPresent() && !isDynamic(key.get())) {
             return Optional.of(new ConfigProblem(
-                    name, key.get().shown(value), "is read at start only: set it in the node's file"));
+                    name, key.get().shown(value), "cannot be updated dynamically; set it in the node's configuration file"));
         }
         for (ConfigAlias alias : NodeKeys.TABLE.aliases()) {
             if (alias.name().equals(name)) {
                 String target = alias.key().name();
-                return Optional.of(new ConfigProblem(name, value, "is for the node's file only: set " + target));
+                return Optional.of(new ConfigProblem(name, value, "is valid only in the node's configuration file; set " + target + " instead"));
             }
         }
         if (key.isPresent()) {
@@ -90,15 +90,15 @@ public final class BrokerConfigs {
         return NodeKeys.TABLE.find(name).isPresent();
     }
 
-    /** The key that an unknown name was probably meant to be; empty when no key is like it. */
+    /** Returns the known key that is most similar to an unknown name, or empty if none is close. */
     public Optional<String> like(String name) {
         return NodeKeys.TABLE.nearest(name);
     }
 
     /**
-     * What is wrong with all settings together that a change leaves, for one broker or for all; empty when nothing is.
+     * Validates the constraints between keys after a dynamic update, and returns the problem, if any.
      *
-     * @param dynamic what would be set then
+     * @param dynamic the dynamic values after the update
      */
     public Optional<ConfigProblem> checkTogether(DynamicConfigs dynamic) {
         return TopicConfigs.compactionLag(
@@ -107,7 +107,7 @@ public final class BrokerConfigs {
                 key -> effective(key, dynamic));
     }
 
-    /** The values of all keys as they are now. */
+    /** Returns the effective values of all keys. */
     public ConfigValues values(DynamicConfigs dynamic) {
         Map<String, String> given = new HashMap<>(node.given());
         for (ConfigKey<?> key : NodeKeys.TABLE.keys()) {
@@ -119,7 +119,7 @@ public final class BrokerConfigs {
         return new ConfigValues(NodeKeys.TABLE, given);
     }
 
-    /** The value of one key. */
+    /** Returns the effective value of one key. */
     public <T> T effective(ConfigKey<T> key, DynamicConfigs dynamic) {
         return key.type().parse(places(key, node, dynamic).get(0).value());
     }

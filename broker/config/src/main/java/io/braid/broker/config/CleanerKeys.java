@@ -6,47 +6,46 @@ import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.whole;
 
-/** The keys of a node that its log cleaner reads. They have Kafka's names and defaults. */
+/** The node keys for the log cleaner. They have Kafka's names and defaults. */
 public final class CleanerKeys {
     public static final ConfigKey<Boolean> ENABLE =
-            key("log.cleaner.enable", bool(), "true", "", "Whether partitions of compacted topics are compacted.");
+            key("log.cleaner.enable", bool(), "true", "", "Whether the log cleaner compacts the partitions of compacted topics.");
     public static final ConfigKey<Long> DEDUPE_BUFFER_BYTES = key(
                     "log.cleaner.dedupe.buffer.size",
                     whole(1 << 20, 32L << 30),
                     "134217728",
                     "bytes",
-                    "Most memory of the map of keys in a pass: 24 bytes for each key of a partition's uncompacted part. What does"
-                            + " not fit takes another pass. It grows with the need.")
+                    "The maximum memory for the key map of a compaction pass. The map grows on demand and uses 24" + " bytes for each key in the uncompacted part of a partition. Keys that do not fit require" + " another pass.")
             .atRunTime();
     public static final ConfigKey<Double> DEDUPE_LOAD_FACTOR = key(
                     "log.cleaner.io.buffer.load.factor",
                     decimal(0.1, 0.99),
                     "0.9",
                     "",
-                    "Share of the map of keys that may be filled; more makes lookups slower.")
+                    "The maximum load factor of the cleaner's key map. A higher value makes lookups slower.")
             .atRunTime();
     public static final ConfigKey<Double> MAX_BYTES_PER_SECOND = key(
                     "log.cleaner.io.max.bytes.per.second",
                     decimal(1, Double.MAX_VALUE),
                     "1.7976931348623157E308",
                     "bytes/s",
-                    "Most that passes read and write together.")
+                    "The maximum rate of the log cleaner's reads and writes combined.")
             .atRunTime();
     public static final ConfigKey<Long> BACKOFF_MS = key(
                     "log.cleaner.backoff.ms",
                     whole(1, Long.MAX_VALUE),
                     "15000",
                     "ms",
-                    "Time between two looks for partitions to compact.")
+                    "The interval at which the log cleaner checks for partitions to compact.")
             .atRunTime();
     public static final ConfigKey<Integer> IO_BUFFER_BYTES = key(
                     "log.cleaner.io.buffer.size",
                     integer(1 << 10, Integer.MAX_VALUE),
                     "524288",
                     "bytes",
-                    "Buffers of a pass.")
+                    "The size of the log cleaner's I/O buffers.")
             .atRunTime()
-            .ignored("They are as large as the largest batch, and at least 1 MiB.");
+            .ignored("The buffers are as large as the largest batch, and at least 1 MiB.");
 
     private CleanerKeys() {}
 }

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Subscriptions to the metrics of clients (resource CLIENT_METRICS, KIP-714). As on Kafka's brokers without a receiver of such
- * metrics, they are kept and described, and no client is asked for anything. Immutable.
+ * The subscriptions to client metrics (resource CLIENT_METRICS, KIP-714). As on a Kafka broker without a metrics
+ * receiver, subscriptions are stored and described, but no metrics are requested from clients. Immutable.
  */
 public final class ClientMetricsConfigs {
 
@@ -29,48 +29,45 @@ public final class ClientMetricsConfigs {
 
     static final ConfigTable TABLE = ConfigTable.builder("client metrics")
             .section(
-                    "What clients are to report",
-                    "Subscriptions are kept and described, as by Kafka's brokers that have no receiver of such metrics; no client"
-                            + " is asked for any.",
+                    "Subscription settings",
+                    "As on a Kafka broker without a metrics receiver, subscriptions are stored and described, but" + " no metrics are requested from clients.",
                     key(
                             "interval.ms",
                             integer(100, 3_600_000),
                             "300000",
                             "ms",
-                            "Time between two reports of a client."),
+                            "The interval at which a client pushes its metrics."),
                     key(
                             "metrics",
-                            setOf("a list of prefixes of names, or *", prefix -> prefix),
+                            setOf("a list of metric name prefixes, or *", prefix -> prefix),
                             "",
                             "",
-                            "Metrics that are reported."),
+                            "The metrics that clients push."),
                     key(
                             "match",
                             setOf(
-                                    "a list of property=regular expression, where a property is one of client_instance_id,"
-                                            + " client_id, client_software_name, client_software_version,"
-                                            + " client_source_address, client_source_port",
+                                    "a list of property=regex, where property is one of client_instance_id, client_id," + " client_software_name, client_software_version, client_source_address, client_source_port",
                                     ClientMetricsConfigs::match),
                             "",
                             "",
-                            "Clients that are to report; not set: all."))
+                            "The clients that the subscription applies to. If not set, it applies to all clients."))
             .build();
 
-    /** What is wrong with one setting; empty when nothing is. */
+    /** Validates one setting and returns the problem, if any. */
     public Optional<ConfigProblem> check(String name, String value) {
         return TABLE.check(name, value);
     }
 
     /**
-     * Whether only the key, or the size of its number, can be wrong. Kafka calls that a bad request, and a value that does not
-     * say anything a bad config.
+     * Returns whether the key is unknown or the value is a well-formed number. Kafka reports an unknown key or an
+     * out-of-range number as an invalid request, and a malformed value as an invalid config.
      */
     public boolean canBeRead(String name, String value) {
         return TABLE.keys().stream().noneMatch(key -> key.name().equals(name))
                 || value.matches("\\s*[+-]?\\d{1,9}\\s*");
     }
 
-    /** Every key with its effective value and where it comes from. */
+    /** Returns every key with its effective value and source. */
     public List<ConfigEntry> describe(Map<String, String> overrides) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : TABLE.keys()) {

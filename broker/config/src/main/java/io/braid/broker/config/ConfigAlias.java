@@ -5,28 +5,28 @@ import static io.braid.broker.config.ConfigType.integer;
 import java.util.Optional;
 
 /**
- * Another name under which a node's file gives a key: the same value, or one in a coarser unit, such as {@code
- * log.retention.hours}. Immutable.
+ * An alternative name for a key in the node's configuration file, with the same unit or a coarser one, such as
+ * {@code log.retention.hours}. Immutable.
  *
- * @param view the key that the name looks like to those who ask for it
- * @param key the key that it stands for
- * @param factor what a value is multiplied by; 1 for the same value
+ * @param view the key as DescribeConfigs shows it under the alias
+ * @param key the key that the alias sets
+ * @param factor the multiplier for values; 1 if the unit is the same
  */
 record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
 
-    /** The same value under another name. */
+    /** Creates an alias with the same unit. */
     static ConfigAlias name(String name, ConfigKey<?> key) {
         return new ConfigAlias(key.named(name), key, 1);
     }
 
-    /** {@code name=n} means {@code key = n * factor}. */
+    /** Creates an alias for which {@code name=n} means {@code key = n * factor}. */
     static ConfigAlias unit(String name, ConfigKey<Long> key, String unit, long factor) {
         ConfigKey<Integer> view = ConfigKey.key(
                 name,
                 integer(-1, Integer.MAX_VALUE),
                 divided(key.defaultText(), factor),
                 unit,
-                "What " + key.name() + " says, in " + unit + ". Not set when that is no whole number.");
+                "The value of " + key.name() + " in " + unit + ". It is empty if that value is not an integer.");
         return new ConfigAlias(view, key, factor);
     }
 
@@ -34,7 +34,7 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
         return view.name();
     }
 
-    /** What is wrong with a text under this name; empty when nothing is. */
+    /** Validates a value given under the alias and returns the problem, if any. */
     Optional<ConfigProblem> check(String text) {
         if (factor == 1) {
             return key.check(text).map(problem -> new ConfigProblem(name(), text, problem.reason()));
@@ -46,7 +46,7 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
         }
     }
 
-    /** The text of the key that a text under this name stands for. */
+    /** Converts a value of the alias to a value of the key. */
     String toKey(String text) {
         if (factor == 1) {
             return text;
@@ -55,7 +55,7 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
         return Long.toString(count < 0 ? count : Math.multiplyExact(count, factor));
     }
 
-    /** The text under this name that says the same as one of the key; empty for none. */
+    /** Converts a value of the key to a value of the alias, or to an empty string if the conversion is not exact. */
     String fromKey(String text) {
         return factor == 1 ? text : divided(text, factor);
     }
@@ -72,7 +72,6 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
         return new ConfigProblem(
                 name(),
                 text,
-                "stands for " + key.name() + "=" + factor + " times the value, which must be "
-                        + key.type().allowed());
+                "is multiplied by " + factor + " to set " + key.name() + ", which must be " + key.type().allowed());
     }
 }

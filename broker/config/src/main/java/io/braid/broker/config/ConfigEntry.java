@@ -5,16 +5,14 @@ import java.util.List;
 /**
  * A key with its effective value, as DescribeConfigs shows it. Immutable.
  *
- * @param key the key of the table
- * @param value the effective value as text; empty for "not set"
- * @param source where the value comes from
- * @param readOnly whether AlterConfigs refuses the key
- * @param synonyms every place that gives a value, strongest first; the first is the effective one
+ * @param value the effective value; empty if not set
+ * @param readOnly whether AlterConfigs rejects the key
+ * @param synonyms every source that supplies a value, in order of precedence; the first is the effective one
  */
 public record ConfigEntry(
         ConfigKey<?> key, String value, ConfigSource source, boolean readOnly, List<Synonym> synonyms) {
 
-    /** One place that gives a value. */
+    /** A value from one source. */
     public record Synonym(String name, String value, ConfigSource source) {}
 
     public ConfigEntry {
@@ -29,7 +27,10 @@ public record ConfigEntry(
         return new ConfigEntry(key, effective.value(), effective.source(), readOnly, understood);
     }
 
-    /** The same, where the default is that of no other key: such a one is no synonym. */
+    /**
+     * Returns a copy without the default among its synonyms, for keys that do not inherit their default from another
+     * key.
+     */
     ConfigEntry withoutDefault() {
         return new ConfigEntry(
                 key,
@@ -41,7 +42,7 @@ public record ConfigEntry(
                         .toList());
     }
 
-    /** The same under another name of its key. */
+    /** Returns a copy under an alias of the key. */
     ConfigEntry as(ConfigAlias alias) {
         return of(
                 alias.view(),
@@ -51,12 +52,12 @@ public record ConfigEntry(
                         .toList());
     }
 
-    /** Whether the value is a secret, or may be one as nobody here knows what it means. */
+    /** Returns whether the value is a secret, or could be one because the key is unknown. */
     public boolean isSensitive() {
         return key.type().wire() == ConfigType.Wire.UNKNOWN || key.type().wire() == ConfigType.Wire.PASSWORD;
     }
 
-    /** The same key, which has only its default, as that is in this cluster. */
+    /** Returns an entry for the same key whose only value is the given cluster-specific default. */
     public ConfigEntry withDefault(String text) {
         return of(key, readOnly, List.of(new Synonym(name(), text, ConfigSource.DEFAULT)));
     }

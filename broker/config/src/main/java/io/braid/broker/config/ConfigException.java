@@ -3,7 +3,7 @@ package io.braid.broker.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A configuration that is refused, with everything that is wrong with it. */
+/** Reports all problems of an invalid configuration. */
 public final class ConfigException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public final class ConfigException extends Exception {
         this.problems = List.copyOf(problems);
     }
 
-    /** Every problem, in the order of the keys. */
+    /** Returns all problems in key order. */
     public List<ConfigProblem> problems() {
         return problems;
     }

@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 /**
  * One key of a {@link ConfigTable}. Immutable.
  *
- * @param <T> what its value becomes
+ * @param <T> the type of the parsed value
  */
 public final class ConfigKey<T> {
 
-    /** When a change of the key takes effect. */
+    /** Determines when a change to the key takes effect. */
     public enum Change {
-        /** Read once, when the node starts: AlterConfigs refuses it. */
+        /** The key is read once at startup, and AlterConfigs rejects it. */
         AT_START,
-        /** May be altered while the node runs, for one broker or for all. */
+        /** The key can be updated dynamically, for one broker or for all brokers. */
         AT_RUN_TIME
     }
 
@@ -50,36 +50,38 @@ public final class ConfigKey<T> {
     }
 
     /**
-     * A key that is read at start.
+     * Creates a key that is read at startup.
      *
-     * @param unit of a number, such as {@code ms} or {@code bytes}; empty when it has none
+     * @param unit the unit of a numeric value, such as {@code ms} or {@code bytes}; empty if there is none
      */
     static <T> ConfigKey<T> key(String name, ConfigType<T> type, String defaultText, String unit, String doc) {
         return new ConfigKey<>(name, type, defaultText, unit, doc, Change.AT_START, "", "");
     }
 
-    /** A key that some other broker knows and this one does not. */
+    /** Creates a placeholder for a key that this broker does not know. */
     static ConfigKey<String> unknown(String name) {
-        ConfigType<String> type = ConfigType.of(ConfigType.Wire.UNKNOWN, "a text", text -> text);
-        return new ConfigKey<>(name, type, "", "", "", Change.AT_RUN_TIME, "", "This broker does not know the key.");
+        ConfigType<String> type = ConfigType.of(ConfigType.Wire.UNKNOWN, "a string", text -> text);
+        return new ConfigKey<>(name, type, "", "", "", Change.AT_RUN_TIME, "", "This broker does not recognize the key.");
     }
 
-    /** The same key under another name, for the node's file. */
+    /** Returns a copy under another name, for use in the node's configuration file. */
     ConfigKey<T> named(String other) {
-        return new ConfigKey<>(other, type, defaultText, unit, "The same as " + name + ".", Change.AT_START, "", "");
+        return new ConfigKey<>(other, type, defaultText, unit, "An alias for " + name + ".", Change.AT_START, "", "");
     }
 
-    /** The same key, which may be altered while the node runs. */
+    /** Returns a copy that can be updated dynamically. */
     ConfigKey<T> atRunTime() {
         return new ConfigKey<>(name, type, defaultText, unit, doc, Change.AT_RUN_TIME, brokerKey, ignored);
     }
 
-    /** The same key, whose default is what the broker has for {@code key}. */
+    /** Returns a copy that inherits its default from the broker's value of {@code key}. */
     ConfigKey<T> defaultFrom(ConfigKey<?> key) {
         return new ConfigKey<>(name, type, key.defaultText(), unit, doc, change, key.name(), ignored);
     }
 
-    /** The same key, accepted because clients set it, without any effect; {@code why} says what happens instead. */
+    /**
+     * Returns a copy that is accepted for compatibility but has no effect; {@code why} explains what happens instead.
+     */
     ConfigKey<T> ignored(String why) {
         return new ConfigKey<>(name, type, defaultText, unit, doc, change, brokerKey, why);
     }
@@ -92,22 +94,22 @@ public final class ConfigKey<T> {
         return type;
     }
 
-    /** The default as it would be written in a file; empty for "not set". */
+    /** Returns the default as it would appear in a file, or an empty string if there is none. */
     public String defaultText() {
         return defaultText;
     }
 
-    /** Unit of a number; empty when it has none. */
+    /** Returns the unit of a numeric value, or an empty string if there is none. */
     public String unit() {
         return unit;
     }
 
-    /** One or two sentences for the documentation. */
+    /** Returns the description for the reference page. */
     public String doc() {
         return doc;
     }
 
-    /** All that there is to say about the key, for those who ask a broker: without the links of the page. */
+    /** Returns the full description for DescribeConfigs, without Markdown links. */
     public String documentation() {
         String all = ignored.isEmpty() ? doc : (doc + " No effect. " + ignored).trim();
         return LINK.matcher(all).replaceAll("$1");
@@ -117,12 +119,12 @@ public final class ConfigKey<T> {
         return change;
     }
 
-    /** The broker's key that gives the default of this topic key. */
+    /** Returns the broker key from which this key inherits its default. */
     public Optional<String> brokerKey() {
         return brokerKey.isEmpty() ? Optional.empty() : Optional.of(brokerKey);
     }
 
-    /** Why the key has no effect; empty for a key that has one. */
+    /** Returns the reason why the key has no effect, or empty if it has one. */
     public Optional<String> ignored() {
         return ignored.isEmpty() ? Optional.empty() : Optional.of(ignored);
     }
@@ -131,12 +133,12 @@ public final class ConfigKey<T> {
         return type.wire() == ConfigType.Wire.LIST;
     }
 
-    /** A value as it may be shown to people. */
+    /** Returns the value for display, with secrets hidden. */
     String shown(String text) {
         return type.wire() == ConfigType.Wire.PASSWORD && !text.isEmpty() ? "(hidden)" : text;
     }
 
-    /** What is wrong with {@code text} as a value of this key; empty when nothing is. */
+    /** Validates {@code text} as a value of this key and returns the problem, if any. */
     public Optional<ConfigProblem> check(String text) {
         try {
             type.parse(text);

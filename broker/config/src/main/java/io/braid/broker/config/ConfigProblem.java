@@ -3,11 +3,11 @@ package io.braid.broker.config;
 import java.util.Objects;
 
 /**
- * One thing that is wrong with a configuration. Immutable.
+ * One problem in a configuration. Immutable.
  *
- * @param key the key as it was written
- * @param value the value as it was written
- * @param reason what is allowed, such as {@code must be true or false}
+ * @param key the key as the user wrote it
+ * @param value the value as the user wrote it
+ * @param reason the violated requirement, such as {@code must be true or false}
  */
 public record ConfigProblem(String key, String value, String reason) {
 
@@ -19,7 +19,7 @@ public record ConfigProblem(String key, String value, String reason) {
         Objects.requireNonNull(reason);
     }
 
-    /** One line: key, value, what is allowed. */
+    /** Formats the key, value and reason on one line. */
     public String message() {
         String shown = value.length() <= SHOWN_VALUE_CHARS ? value : value.substring(0, SHOWN_VALUE_CHARS) + "...";
         return (key + "=" + shown + ": " + reason).replaceAll("\\p{Cntrl}", " ");

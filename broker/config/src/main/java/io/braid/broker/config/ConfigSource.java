@@ -1,6 +1,6 @@
 package io.braid.broker.config;
 
-/** Where an effective value comes from, strongest first; the ids are those of DescribeConfigs (KIP-226). */
+/** The source of an effective value, in order of precedence. The ids are defined by DescribeConfigs (KIP-226). */
 public enum ConfigSource {
     TOPIC(1),
     DYNAMIC_BROKER(2),

@@ -11,20 +11,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The keys that one kind of thing (a node, a topic, a group) has, in the order of their documentation. It validates
- * everything at once and knows no key but its own. Immutable.
+ * The keys of one kind of resource (node, topic or group), in documentation order. Validation reports all problems
+ * together and rejects unknown keys. Immutable.
  */
 public final class ConfigTable {
 
-    /** A run of keys under one heading. */
+    /** The keys under one heading of the reference page. */
     record Section(String title, String text, List<ConfigKey<?>> keys) {
-        /** Whether there is no more to say about the keys than why they have no effect. */
+        /** Returns whether the keys have no description other than the reason why they have no effect. */
         boolean isUnused() {
             return keys.stream().allMatch(key -> key.doc().isEmpty());
         }
     }
 
-    /** Keys of Kafka's, known by how their names begin, that a node cannot do without understanding them. */
+    /** A prefix of Kafka keys that the node does not support and cannot safely ignore. */
     record Refusal(String prefix, String why) {}
 
     private final String kind;
@@ -48,7 +48,7 @@ public final class ConfigTable {
         for (Section section : sections) {
             for (ConfigKey<?> key : section.keys()) {
                 if (byName.put(key.name(), key) != null) {
-                    throw new IllegalArgumentException("key twice: " + key.name());
+                    throw new IllegalArgumentException("duplicate key: " + key.name());
                 }
                 key.type().parse(key.defaultText());
             }
@@ -80,19 +80,19 @@ public final class ConfigTable {
             return this;
         }
 
-        /** Its key has the alias's value unless it, or an alias named before, is given. */
+        /** Adds an alias. The key itself and aliases added earlier take precedence over it. */
         Builder alias(ConfigAlias alias) {
             aliases.add(alias);
             return this;
         }
 
-        /** Keys whose names begin so are refused, saying {@code why}, unless the table has them. */
+        /** Rejects unknown keys that start with the prefix, giving {@code why} as the reason. */
         Builder refuse(String prefix, String why) {
             refusals.add(new Refusal(prefix, why));
             return this;
         }
 
-        /** Keys that may also be given for one listener alone, see {@link ListenerConfig}. */
+        /** Adds keys that can also be set per listener. See {@link ListenerConfig}. */
         Builder ofListeners(List<ConfigKey<?>> keys) {
             ofListeners.addAll(keys);
             return this;
@@ -103,14 +103,14 @@ public final class ConfigTable {
         }
     }
 
-    /** The keys of this table, and of another one behind them. */
+    /** Returns a table with the keys of this table followed by the keys of another. */
     ConfigTable and(ConfigTable other) {
         List<Section> all = new ArrayList<>(sections);
         all.addAll(other.sections);
         return new ConfigTable(kind, all, aliases, refusals, ofListeners);
     }
 
-    /** What has these keys: {@code node}, {@code topic}, {@code rule} or {@code group}. */
+    /** Returns the kind of resource: {@code node}, {@code topic}, {@code rule} or {@code group}. */
     public String kind() {
         return kind;
     }
@@ -123,7 +123,7 @@ public final class ConfigTable {
         return aliases;
     }
 
-    /** All keys in the order of the documentation. */
+    /** Returns all keys in documentation order. */
     public Collection<ConfigKey<?>> keys() {
         return List.copyOf(byName.values());
     }
@@ -132,7 +132,7 @@ public final class ConfigTable {
         return Optional.<ConfigKey<?>>ofNullable(byName.get(name)).or(() -> ofListener(name));
     }
 
-    /** The key that a name gives for one listener, under that name. */
+    /** Resolves a listener-prefixed name to a key with that name. */
     private Optional<ConfigKey<?>> ofListener(String name) {
         if (!name.startsWith(ListenerConfig.PREFIX)) {
             return Optional.empty();
@@ -145,7 +145,7 @@ public final class ConfigTable {
                 .map(key -> key.named(name));
     }
 
-    /** Everything that is wrong with the texts, in the order of the keys' names; empty when all is well. */
+    /** Validates all settings and returns the problems, sorted by key. */
     public List<ConfigProblem> check(Map<String, String> texts) {
         List<ConfigProblem> problems = new ArrayList<>();
         new TreeMap<>(texts).forEach((name, text) -> check(name, text).ifPresent(problems::add));
@@ -153,7 +153,7 @@ public final class ConfigTable {
         return problems;
     }
 
-    /** What is wrong with one key and its value; empty when nothing is. */
+    /** Validates one setting and returns the problem, if any. */
     public Optional<ConfigProblem> check(String name, String text) {
         Optional<ConfigKey<?>> key = find(name);
         if (key.isPresent()) {
@@ -167,7 +167,7 @@ public final class ConfigTable {
         return Optional.of(refusal(name, text).orElseGet(() -> unknown(name, text)));
     }
 
-    /** Why a key that the table does not have is refused whatever its value is; empty for one that is merely unknown. */
+    /** Returns the problem for an unsupported key, regardless of its value, or empty if the key is merely unknown. */
     Optional<ConfigProblem> refusal(String name, String text) {
         return refusals.stream()
                 .filter(refusal -> name.startsWith(refusal.prefix()))
@@ -175,7 +175,10 @@ public final class ConfigTable {
                 .map(refusal -> new ConfigProblem(name, text, refusal.why()));
     }
 
-    /** All names of the key that {@code name} is one of; only itself when there is no such key. */
+    /**
+     * Returns the name of the key that {@code name} refers to and all its aliases, or only {@code name} if there is no
+     * such key.
+     */
     Set<String> names(String name) {
         String key = aliases.stream()
                 .filter(alias -> alias.name().equals(name))
@@ -188,9 +191,9 @@ public final class ConfigTable {
     }
 
     /**
-     * The values of all keys, given or default.
+     * Validates the settings and returns the values of all keys, including defaults.
      *
-     * @throws ConfigException with every problem, when there is one
+     * @throws ConfigException with all problems, if there are any
      */
     public ConfigValues parse(Map<String, String> texts) throws ConfigException {
         List<ConfigProblem> problems = check(texts);
@@ -207,7 +210,7 @@ public final class ConfigTable {
         return new ConfigValues(this, given);
     }
 
-    /** Two names of one key that say different things. */
+    /** Reports an alias and its key that are set to different values. */
     private Optional<ConfigProblem> contradiction(ConfigAlias alias, Map<String, String> texts) {
         String text = texts.get(alias.name());
         String other = texts.get(alias.key().name());
@@ -219,10 +222,10 @@ public final class ConfigTable {
                 : Optional.of(new ConfigProblem(
                         alias.name(),
                         text,
-                        "is the same key as " + alias.key().name() + "=" + other + ": leave one out"));
+                        "is an alias for " + alias.key().name() + ", which is set to " + other + "; remove one of the two"));
     }
 
-    /** The name that one which the table does not have was probably meant to be. */
+    /** Returns the known name that is most similar to a misspelled one. */
     Optional<String> nearest(String name) {
         List<String> known = new ArrayList<>(byName.keySet());
         aliases.forEach(a -> known.add(a.name()));

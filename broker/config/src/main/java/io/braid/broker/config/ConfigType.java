@@ -8,15 +8,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How a value is written, what it becomes, and what is allowed. Immutable.
+ * The syntax and valid range of a configuration value. Immutable.
  *
- * @param <T> what a valid text becomes
+ * @param <T> the type of the parsed value
  */
 public final class ConfigType<T> {
 
     /** The type as DescribeConfigs names it (KIP-569). */
     public enum Wire {
-        /** Of a key that this node does not know. */
+        /** The type of a key that this node does not know. */
         UNKNOWN(0),
         BOOLEAN(1),
         STRING(2),
@@ -25,7 +25,7 @@ public final class ConfigType<T> {
         LONG(5),
         DOUBLE(6),
         LIST(7),
-        /** A text that is never shown. */
+        /** A string that is never displayed. */
         PASSWORD(9);
 
         private final byte id;
@@ -39,14 +39,15 @@ public final class ConfigType<T> {
         }
     }
 
-    /** Turns a text into a value. */
+    /** Parses a configuration value. */
     @FunctionalInterface
     public interface Parser<T> {
         /**
-         * The value that a text stands for.
+         * Parses a value.
          *
-         * @param text trimmed, never null
-         * @throws IllegalArgumentException when the text is not an allowed value; only the message of a {@link RefusedValueException} is shown
+         * @param text the trimmed value, never null
+         * @throws IllegalArgumentException if the value is invalid; the user sees the message only for a
+         *     {@link RefusedValueException}
          */
         T parse(String text);
     }
@@ -61,12 +62,12 @@ public final class ConfigType<T> {
         this.parser = Objects.requireNonNull(parser);
     }
 
-    /** A type of its own: {@code allowed} completes the sentence "must be ...". */
+    /** Creates a custom type. {@code allowed} completes the sentence "must be ...". */
     public static <T> ConfigType<T> of(Wire wire, String allowed, Parser<T> parser) {
         return new ConfigType<>(wire, allowed, parser);
     }
 
-    /** A whole number from {@code min} to {@code max}, both included. */
+    /** An integer from {@code min} to {@code max}, inclusive. */
     public static ConfigType<Integer> integer(int min, int max) {
         return of(Wire.INT, range(min, max), text -> {
             int value = Integer.parseInt(text);
@@ -75,7 +76,7 @@ public final class ConfigType<T> {
         });
     }
 
-    /** A whole number of 64 bits from {@code min} to {@code max}, both included. */
+    /** A 64-bit integer from {@code min} to {@code max}, inclusive. */
     public static ConfigType<Long> whole(long min, long max) {
         return of(Wire.LONG, range(min, max), text -> {
             long value = Long.parseLong(text);
@@ -84,7 +85,7 @@ public final class ConfigType<T> {
         });
     }
 
-    /** A whole number, at least {@code min}; one above {@code most} counts as {@code most}. */
+    /** An integer of at least {@code min}. Values above {@code most} are capped. */
     public static ConfigType<Integer> atMost(int most, int min) {
         return of(
                 Wire.INT,
@@ -92,7 +93,7 @@ public final class ConfigType<T> {
                 text -> Math.min(integer(min, Integer.MAX_VALUE).parse(text), most));
     }
 
-    /** A whole number of 64 bits, at least {@code min}; one above {@code most} counts as {@code most}. */
+    /** A 64-bit integer of at least {@code min}. Values above {@code most} are capped. */
     public static ConfigType<Long> atMost(long most, long min) {
         return of(
                 Wire.LONG,
@@ -100,17 +101,17 @@ public final class ConfigType<T> {
                 text -> Math.min(whole(min, Long.MAX_VALUE).parse(text), most));
     }
 
-    /** A number from {@code min} to {@code max}, both included. */
+    /** A number from {@code min} to {@code max}, inclusive. */
     public static ConfigType<Double> decimal(double min, double max) {
         return of(Wire.DOUBLE, "a number from " + plain(min) + " to " + plain(max), text -> {
-            require(text.chars().allMatch(c -> "0123456789+-.eE".indexOf(c) >= 0)); // no NaN, 1f or 0x1p3
+            require(text.chars().allMatch(c -> "0123456789+-.eE".indexOf(c) >= 0)); // Rejects NaN, 1f and 0x1p3.
             double value = Double.parseDouble(text);
             require(value >= min && value <= max);
             return value;
         });
     }
 
-    /** {@code true} or {@code false}, in any case. */
+    /** Either {@code true} or {@code false}, ignoring case. */
     public static ConfigType<Boolean> bool() {
         return of(Wire.BOOLEAN, "true or false", text -> {
             String lower = text.toLowerCase(Locale.ROOT);
@@ -119,14 +120,14 @@ public final class ConfigType<T> {
         });
     }
 
-    /** Any text. */
+    /** Any string. */
     public static ConfigType<String> text() {
-        return of(Wire.STRING, "a text", text -> text);
+        return of(Wire.STRING, "a string", text -> text);
     }
 
-    /** Any text that nobody may see. */
+    /** Any string, which is never displayed. */
     public static ConfigType<String> secret() {
-        return of(Wire.PASSWORD, "a text", text -> text);
+        return of(Wire.PASSWORD, "a string", text -> text);
     }
 
     /** One of the given words. */
@@ -149,7 +150,7 @@ public final class ConfigType<T> {
         });
     }
 
-    /** A comma-separated list of different values of {@code element}; {@code allowed} completes "must be ...". */
+    /** A comma-separated list of distinct values. {@code allowed} completes the sentence "must be ...". */
     public static <T> ConfigType<List<T>> listOf(String allowed, boolean mayBeEmpty, Parser<T> element) {
         return of(Wire.LIST, allowed, text -> {
             List<T> values = split(text).map(element::parse).toList();
@@ -159,7 +160,7 @@ public final class ConfigType<T> {
         });
     }
 
-    /** The same, where a value may be named again and counts once; the list may be empty. */
+    /** A comma-separated list that may be empty. Duplicates are removed. */
     public static <T> ConfigType<List<T>> setOf(String allowed, Parser<T> element) {
         return of(
                 Wire.LIST,
@@ -168,17 +169,17 @@ public final class ConfigType<T> {
     }
 
     /**
-     * The value that a text stands for.
+     * Parses a value.
      *
-     * @throws IllegalArgumentException when the text is not allowed; say {@link #allowed()}
+     * @throws IllegalArgumentException if the value is invalid; report {@link #allowed()} to the user
      */
     public T parse(String text) {
         return parser.parse(text.trim());
     }
 
     /**
-     * A text as it was understood: {@code 070 } is {@code 70}, {@code TRUE} is {@code true}. One that is not allowed, or
-     * that stands for "not set", stays as it is.
+     * Normalizes a value: {@code 070 } becomes {@code 70}, and {@code TRUE} becomes {@code true}. An invalid or empty
+     * value is not normalized.
      */
     public String understood(String text) {
         if (text.isBlank()) {
@@ -200,32 +201,32 @@ public final class ConfigType<T> {
         return wire;
     }
 
-    /** Completes the sentence "must be ...". */
+    /** Returns the phrase that completes the sentence "must be ...". */
     public String allowed() {
         return allowed;
     }
 
-    /** The elements of a comma-separated list, trimmed, without empty ones. */
+    /** Splits a comma-separated list, trims the elements and drops empty ones. */
     static Stream<String> split(String list) {
         return Arrays.stream(list.split(",", -1)).map(String::trim).filter(s -> !s.isEmpty());
     }
 
-    /** Refuses the value at hand unless {@code ok}. */
+    /** Rejects the value being parsed unless {@code ok} is true. */
     static void require(boolean ok) {
         if (!ok) {
-            throw new IllegalArgumentException("not allowed");
+            throw new IllegalArgumentException("invalid value");
         }
     }
 
     private static String range(long min, long max) {
         if (max == Long.MAX_VALUE) {
-            return min == Long.MIN_VALUE ? "a whole number" : "a whole number, at least " + min;
+            return min == Long.MIN_VALUE ? "an integer" : "an integer of at least " + min;
         }
-        return "a whole number from " + min + " to " + max;
+        return "an integer from " + min + " to " + max;
     }
 
     private static String capped(long most, long min) {
-        return range(min, Long.MAX_VALUE) + "; above " + most + " it counts as that";
+        return range(min, Long.MAX_VALUE) + " (capped at " + most + ")";
     }
 
     private static String plain(double value) {

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The valid values of all keys of a table: given, or default. Immutable. */
+/** The validated values of all keys in a table, including defaults. Immutable. */
 public final class ConfigValues {
 
     private final ConfigTable table;
     private final Map<String, String> given;
 
-    /** The texts must have passed {@link ConfigTable#check(Map)}. */
+    /** The values must have passed {@link ConfigTable#check(Map)}. */
     ConfigValues(ConfigTable table, Map<String, String> given) {
         this.table = table;
         this.given = Map.copyOf(given);
@@ -20,29 +20,29 @@ public final class ConfigValues {
         return table;
     }
 
-    /** The value of a key of this table. */
+    /** Returns the parsed value of a key in this table. */
     public <T> T get(ConfigKey<T> key) {
         return key.type().parse(text(key));
     }
 
-    /** The value as it was written, or the default. */
+    /** Returns the value as the user wrote it, or the default. */
     public String text(ConfigKey<?> key) {
         return given.getOrDefault(key.name(), key.defaultText());
     }
 
-    /** Whether the key was given, be it with its default value. */
+    /** Returns whether the key was set explicitly, even if to its default. */
     public boolean isGiven(String name) {
         return given.containsKey(name);
     }
 
-    /** Keys that were given and have no effect, sorted by name. */
+    /** Returns the keys that were set but have no effect, sorted by name. */
     public List<String> withoutEffect() {
         return given().keySet().stream()
                 .filter(name -> table.find(name).flatMap(ConfigKey::ignored).isPresent())
                 .toList();
     }
 
-    /** What was given, sorted by name; aliases are resolved. */
+    /** Returns the explicit settings, sorted by name and with aliases resolved. */
     public Map<String, String> given() {
         return new TreeMap<>(given);
     }

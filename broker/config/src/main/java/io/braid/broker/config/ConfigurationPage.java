@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes docs/reference/configuration.md from the tables of keys. */
+/** Generates docs/reference/configuration.md from the key tables. */
 final class ConfigurationPage {
 
     private static final String HEAD =
@@ -15,33 +15,43 @@ final class ConfigurationPage {
             <!-- Generated from the tables in broker/src/main/java/io/braid/broker/config. Do not edit; regenerate with
                  mvn -pl broker -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.docs.update=true -->
 
-            A node combines these sources. Each overrides the ones above it:
+            This page lists the configuration keys of nodes, topics, prefix rules, groups and client metrics subscriptions.
 
-            | source | example |
+            A node reads its configuration from the following sources. Each source overrides the ones above it.
+
+            | Source | Example |
             |---|---|
-            | `BRAID_FALLBACK_<KEY>`: the defaults of the container image | `BRAID_FALLBACK_LOG_DIRS=/var/lib/braid` |
-            | the properties file | `bin/braid start --config FILE` |
-            | `KAFKA_<KEY>` or `KAFKA_CFG_<KEY>`, as in [Kafka's images](../guides/install.md#replacing-a-kafka-container) | `KAFKA_NUM_PARTITIONS=3` |
-            | `BRAID_<KEY>` | `BRAID_LOG_DIRS=/data` |
-            | the command line | `--set key=value`; `--data DIR` is short for `--set log.dirs=DIR` |
+            | `BRAID_FALLBACK_<KEY>` variables, which hold the defaults of the container image | `BRAID_FALLBACK_LOG_DIRS=/var/lib/braid` |
+            | The properties file | `bin/braid start --config FILE` |
+            | `KAFKA_<KEY>` or `KAFKA_CFG_<KEY>` variables, as in [Kafka's images](../guides/install.md#replacing-a-kafka-container) | `KAFKA_NUM_PARTITIONS=3` |
+            | `BRAID_<KEY>` variables | `BRAID_LOG_DIRS=/data` |
+            | The command line | `--set key=value`; `--data DIR` is short for `--set log.dirs=DIR` |
 
-            In a variable's name, the key is in upper case with `_` for a dot, `__` for an underscore and `___` for a hyphen. The log
-            names the file's keys that variables override (`event=file_overridden_by_variables`).
+            To form a variable name, write the key in upper case and replace each dot with `_`, each underscore with `__` and each
+            hyphen with `___`. The node logs the keys in the file that variables override (`event=file_overridden_by_variables`).
 
-            The node reports every problem before it starts anything. An unknown key is an error, and so is a `BRAID_*` variable that
-            names no key and is not listed at the top of `bin/braid`. A `KAFKA_*` variable that names no key is only logged
-            (`event=variables_unused`).
+            The node validates its configuration and reports all problems before it starts. An unknown key is an error. So is a
+            `BRAID_*` variable that matches no key and is not listed at the top of `bin/braid`. A `KAFKA_*` variable that matches no
+            key is only logged (`event=variables_unused`).
 
-            Keys have Kafka's names where they mean the same. Keys of Kafka's `server.properties` that have no effect here are accepted
-            and logged at the start. As in Kafka, the controller's listener may be one of `listeners`, and a single controller may name
-            itself in `controller.quorum.bootstrap.servers`.
+            Keys have Kafka's names where the meaning is the same. Keys from Kafka's `server.properties` that have no effect in Braid
+            are accepted and logged at startup. As in Kafka, the controller listener may be one of `listeners`, and a single
+            controller may list itself in `controller.quorum.bootstrap.servers`.
 
-            *When*: `start` is read once; `run time` can also be altered while the node runs, for one broker or, with an empty broker
-            name, for all of them. Topic and group settings are altered at any time. A topic's value is the first of: its own
-            setting, that of the [rule](../concepts/prefixes.md) with the longest prefix, the broker's key altered for one broker, altered for all, in the node's file, the default. Running brokers also take
-            keys that nobody knows, as Kafka's do for parts from elsewhere: such a key has no effect, and the log says so.
+            The *Update* column shows how a node key can be changed. A `static` key is read once at startup. A `dynamic` key can also
+            be updated while the node runs, either for one broker or, with an empty broker name, for all brokers. Like Kafka, which
+            allows them for plugins, a running broker accepts dynamic updates of unknown keys. It logs that they have no effect.
 
-            A number of 9223372036854775807 stands for "no limit".
+            Topic and group settings can be changed at any time. A topic uses the first of these values that is set:
+
+            1. The topic's own setting.
+            2. The setting of the matching [rule](../concepts/prefixes.md) with the longest prefix.
+            3. The dynamic setting of the broker.
+            4. The dynamic default for all brokers.
+            5. The node's static configuration.
+            6. The default value.
+
+            The value 9223372036854775807 means "no limit".
             """;
 
     private final StringBuilder page = new StringBuilder(HEAD);
@@ -50,11 +60,11 @@ final class ConfigurationPage {
 
     static String text() {
         ConfigurationPage page = new ConfigurationPage();
-        page.table("A node", NodeKeys.TABLE, true);
-        page.table("A topic", TopicKeys.TABLE, false);
-        page.table("A rule for all topics with a prefix", RuleKeys.OWN, false);
-        page.table("A group", GroupKeys.TABLE, false);
-        page.table("A subscription to the metrics of clients", ClientMetricsConfigs.TABLE, false);
+        page.table("Node configuration", NodeKeys.TABLE, true);
+        page.table("Topic configuration", TopicKeys.TABLE, false);
+        page.table("Prefix rule configuration", RuleKeys.OWN, false);
+        page.table("Group configuration", GroupKeys.TABLE, false);
+        page.table("Client metrics configuration", ClientMetricsConfigs.TABLE, false);
         return page.page.toString();
     }
 
@@ -69,8 +79,8 @@ final class ConfigurationPage {
                 unused(section);
                 continue;
             }
-            page.append(when ? "| key | default | unit | when | |\n|---|---|---|---|---|\n" : "");
-            page.append(when ? "" : "| key | default | unit | |\n|---|---|---|---|\n");
+            page.append(when ? "| Key | Default | Unit | Update | Description |\n|---|---|---|---|---|\n" : "");
+            page.append(when ? "" : "| Key | Default | Unit | Description |\n|---|---|---|---|\n");
             section.keys().forEach(key -> row(key, when));
         }
         aliases(table);
@@ -80,23 +90,23 @@ final class ConfigurationPage {
         List<String> cells = new ArrayList<>();
         cells.add("`" + key.name() + "`");
         cells.add(key.brokerKey()
-                .map(broker -> "of `" + broker + "`")
+                .map(broker -> "from `" + broker + "`")
                 .orElse(key.defaultText().isEmpty() ? "" : "`" + key.defaultText() + "`"));
         cells.add(key.unit());
         if (when) {
-            cells.add(key.change() == ConfigKey.Change.AT_START ? "start" : "run time");
+            cells.add(key.change() == ConfigKey.Change.AT_START ? "static" : "dynamic");
         }
         String ignored = key.ignored().map(why -> " **No effect.** " + why).orElse("");
         cells.add(key.doc() + " Must be " + key.type().allowed() + "." + ignored);
         page.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
 
-    /** One row for all keys that have the same reason. */
+    /** Writes one row for all keys that are ignored for the same reason. */
     private void unused(ConfigTable.Section section) {
         Map<String, List<String>> keys = new LinkedHashMap<>();
         section.keys().forEach(key -> keys.computeIfAbsent(key.ignored().orElseThrow(), why -> new ArrayList<>())
                 .add("`" + key.name() + "`"));
-        page.append("| keys | what there is instead |\n|---|---|\n");
+        page.append("| Keys | Why they have no effect |\n|---|---|\n");
         keys.forEach((why, names) -> page.append("| ")
                 .append(String.join(", ", names))
                 .append(" | ")
@@ -108,7 +118,7 @@ final class ConfigurationPage {
         if (table.aliases().isEmpty()) {
             return;
         }
-        page.append("\n### Other names and units\n\nFor the node's file.\n\n| key | means |\n|---|---|\n");
+        page.append("\n### Aliases\n\nThese names are accepted in the node's configuration file.\n\n| Alias |" + " Meaning |\n|---|---|\n");
         for (ConfigAlias alias : table.aliases()) {
             page.append("| `").append(alias.name()).append("=n` | `").append(alias.key());
             page.append("` = n")

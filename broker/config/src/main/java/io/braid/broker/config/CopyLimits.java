@@ -1,10 +1,10 @@
 package io.braid.broker.config;
 
 /**
- * How much of this node copying may take.
+ * The limits on catch-up replication to this node.
  *
- * @param bytesPerSecond of all shards together in whose in-sync set this broker is not
- * @param arrivals shards that moves bring here, copied at a time
+ * @param bytesPerSecond the combined rate for all shards for which this broker is not in the ISR
+ * @param arrivals the number of incoming shard moves that are copied concurrently
  */
 public record CopyLimits(long bytesPerSecond, int arrivals) {
     public static final CopyLimits NONE = new CopyLimits(Long.MAX_VALUE, Integer.MAX_VALUE);

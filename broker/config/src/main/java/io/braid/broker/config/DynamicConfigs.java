@@ -4,10 +4,10 @@ import io.braid.image.ClusterImage;
 import java.util.Map;
 
 /**
- * What AlterConfigs has set on brokers, as the cluster image holds it. Immutable.
+ * The dynamic broker configuration that AlterConfigs has stored in the metadata image. Immutable.
  *
- * @param broker for this broker alone (resource BROKER, name = node id)
- * @param cluster for all brokers (resource BROKER, empty name)
+ * @param broker the values for this broker only (resource BROKER, named by the node id)
+ * @param cluster the cluster-wide defaults (resource BROKER with an empty name)
  */
 public record DynamicConfigs(Map<String, String> broker, Map<String, String> cluster) {
 
@@ -18,7 +18,7 @@ public record DynamicConfigs(Map<String, String> broker, Map<String, String> clu
         cluster = Map.copyOf(cluster);
     }
 
-    /** What an image says of a broker. */
+    /** Reads the dynamic configuration of a broker from a metadata image. */
     public static DynamicConfigs of(ClusterImage image, int nodeId) {
         return new DynamicConfigs(
                 image.config(ClusterImage.BROKER_RESOURCE, Integer.toString(nodeId)),

@@ -39,7 +39,7 @@ final class Fallbacks {
         return used;
     }
 
-    /** Keeps an advertised address only for a listener that exists and has no host of its own. */
+    /** Keeps an advertised address only for an existing listener that binds to all interfaces. */
     private static void fitAdvertisedListeners(Map<String, String> used, RawSettings node) {
         List<String> wildcards = node.get(NodeKeys.LISTENERS).stream()
                 .filter(listener -> listener.address().isWildcard())

@@ -5,21 +5,20 @@ import static io.braid.broker.config.ConfigType.whole;
 
 import java.util.List;
 
-/** The keys of a node that say how much its gateways hold while leaders change. */
+/** The node keys that limit how a gateway holds requests during leader changes. */
 public final class GatewayKeys {
     public static final ConfigKey<Long> HOLD_MS = key(
             "gateway.hold.ms",
             whole(0, 600_000),
             "20000",
             "ms",
-            "How long a gateway keeps a request whose leader or coordinator changes or is away. Then the client is told to try again. It should be less"
-                    + " than clients wait for an answer.");
+            "The maximum time that a gateway holds a request while its leader or coordinator is changing" + " or unavailable. After that, the client receives a retriable error. Set it lower than the" + " request timeout of your clients.");
     public static final ConfigKey<Long> HOLD_MAX_BYTES = key(
             "gateway.hold.max.bytes",
             whole(0, Long.MAX_VALUE),
             "33554432",
             "bytes",
-            "Most that is kept so, of all clients together; what exceeds it is refused at once.");
+            "The maximum total size of the requests that a gateway holds for all clients. Requests beyond" + " the limit are rejected immediately.");
 
     private GatewayKeys() {}
 

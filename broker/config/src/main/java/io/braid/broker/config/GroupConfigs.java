@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The settings of groups (resource GROUP): an override on the group, else what the broker has. Immutable. */
+/**
+ * The configuration of groups (resource GROUP): the group's override if it has one, otherwise the broker's value.
+ * Immutable.
+ */
 public final class GroupConfigs {
 
-    /** What a broker lets groups set a key to. */
+    /** The broker keys that limit a group's override. */
     private record Bounds(ConfigKey<Integer> least, ConfigKey<Integer> greatest) {}
 
     private static final Map<String, Bounds> BOUNDS = Map.of(
@@ -27,12 +30,12 @@ public final class GroupConfigs {
 
     private final ConfigValues node;
 
-    /** @param node the values of the broker's file */
+    /** Creates the configuration from the broker's static values. */
     public GroupConfigs(ConfigValues node) {
         this.node = node;
     }
 
-    /** What is wrong with one setting; empty when nothing is. */
+    /** Validates one setting and returns the problem, if any. */
     public Optional<ConfigProblem> check(String name, String value) {
         return GroupKeys.TABLE.check(name, value).or(() -> checkBounds(name, value));
     }
@@ -50,11 +53,10 @@ public final class GroupConfigs {
                 : Optional.of(new ConfigProblem(
                         name,
                         value,
-                        "must be from " + least + " to " + greatest + ", which are " + bounds.least() + " and "
-                                + bounds.greatest()));
+                        "must be from " + least + " to " + greatest + " (" + bounds.least() + " and " + bounds.greatest() + ")"));
     }
 
-    /** Every key with its effective value and where it comes from. */
+    /** Returns every key with its effective value and source. */
     public List<ConfigEntry> describe(Map<String, String> overrides, DynamicConfigs dynamic) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : GroupKeys.TABLE.keys()) {

@@ -20,21 +20,21 @@ public final class GroupKeys {
                                     integer(1, Integer.MAX_VALUE),
                                     "45000",
                                     "ms",
-                                    "Silence after which a member of the consumer protocol is taken for dead. Within the bounds that the broker sets.")
+                                    "The session timeout for the consumer protocol. The coordinator removes a member that sends" + " no heartbeat for this long. The value must be within the broker's limits.")
                             .defaultFrom(CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS),
                     key(
                                     "consumer.heartbeat.interval.ms",
                                     integer(1, Integer.MAX_VALUE),
                                     "5000",
                                     "ms",
-                                    "Time between the heartbeats of a member. Within the bounds that the broker sets.")
+                                    "The heartbeat interval of the group's members. The value must be within the broker's limits.")
                             .defaultFrom(CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS),
                     key(
                                     "consumer.assignment.interval.ms",
                                     integer(0, Integer.MAX_VALUE),
                                     "1000",
                                     "ms",
-                                    "Least time between two assignments; what changes meanwhile goes into the next. Within the bounds that the broker sets.")
+                                    "The minimum time between two assignments. Changes during this time are included in the next" + " assignment. The value must be within the broker's limits.")
                             .defaultFrom(CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS))
             .section(
                     "Share groups",
@@ -44,64 +44,64 @@ public final class GroupKeys {
                                     integer(45000, 60000),
                                     "45000",
                                     "ms",
-                                    "Silence after which a member is taken for dead.")
+                                    "The time without a heartbeat after which a member is removed from the group.")
                             .defaultFrom(OtherGroupKeys.SHARE_SESSION_TIMEOUT_MS),
                     key(
                                     "share.heartbeat.interval.ms",
                                     integer(5000, 15000),
                                     "5000",
                                     "ms",
-                                    "Time between the heartbeats of a member.")
+                                    "The heartbeat interval of the group's members.")
                             .defaultFrom(OtherGroupKeys.SHARE_HEARTBEAT_INTERVAL_MS),
                     key(
                                     "share.record.lock.duration.ms",
                                     integer(1000, 3600000),
                                     "30000",
                                     "ms",
-                                    "How long a record stays with the member that acquired it.")
+                                    "The time for which a member holds the lock on an acquired record.")
                             .defaultFrom(OtherGroupKeys.SHARE_RECORD_LOCK_DURATION_MS),
                     key(
                                     "share.delivery.count.limit",
                                     integer(2, 10),
                                     "5",
                                     "deliveries",
-                                    "How often a record is delivered at most.")
+                                    "The maximum number of delivery attempts for a record.")
                             .defaultFrom(OtherGroupKeys.SHARE_DELIVERY_COUNT_LIMIT),
                     key(
                                     "share.partition.max.record.locks",
                                     integer(100, 4000),
                                     "2000",
                                     "records",
-                                    "Records of a partition that members have at a time.")
+                                    "The maximum number of records per partition that members can lock at the same time.")
                             .defaultFrom(OtherGroupKeys.SHARE_PARTITION_MAX_RECORD_LOCKS),
                     key(
                                     "share.assignment.interval.ms",
                                     integer(0, 15000),
                                     "1000",
                                     "ms",
-                                    "Least time between two assignments.")
+                                    "The minimum time between two assignments.")
                             .defaultFrom(OtherGroupKeys.SHARE_ASSIGNMENT_INTERVAL_MS),
                     key(
                             "share.renew.acknowledge.enable",
                             bool(),
                             "true",
                             "",
-                            "Whether members may keep a record for longer."),
+                            "Whether members can renew the lock on a record."),
                     key(
                             "share.auto.offset.reset",
                             ConfigType.of(
                                     ConfigType.Wire.STRING,
-                                    "latest, earliest or by_duration: and an ISO 8601 duration such as PT1H",
+                                    "latest, earliest, or by_duration: followed by an ISO 8601 duration such as PT1H",
                                     GroupKeys::offsetReset),
                             "latest",
                             "",
-                            "Where a new share group starts."),
+                            "The position from which a new share group starts to consume."),
                     key(
                             "share.isolation.level",
                             oneOf("read_uncommitted", "read_committed"),
                             "read_uncommitted",
                             "",
-                            "Whether records of open and aborted transactions are delivered."))
+                            "Controls whether records of open and aborted transactions are delivered."))
             .section(
                     "Streams groups",
                     "",
@@ -110,30 +110,30 @@ public final class GroupKeys {
                                     integer(45000, 60000),
                                     "45000",
                                     "ms",
-                                    "Silence after which a member is taken for dead.")
+                                    "The time without a heartbeat after which a member is removed from the group.")
                             .defaultFrom(OtherGroupKeys.STREAMS_SESSION_TIMEOUT_MS),
                     key(
                                     "streams.heartbeat.interval.ms",
                                     integer(5000, 15000),
                                     "5000",
                                     "ms",
-                                    "Time between the heartbeats of a member.")
+                                    "The heartbeat interval of the group's members.")
                             .defaultFrom(OtherGroupKeys.STREAMS_HEARTBEAT_INTERVAL_MS),
-                    key("streams.num.standby.replicas", integer(0, 2), "0", "", "Standby copies of each stateful task.")
+                    key("streams.num.standby.replicas", integer(0, 2), "0", "", "The number of standby replicas for each stateful task.")
                             .defaultFrom(OtherGroupKeys.STREAMS_NUM_STANDBY_REPLICAS),
                     key(
                                     "streams.initial.rebalance.delay.ms",
                                     integer(0, Integer.MAX_VALUE),
                                     "3000",
                                     "ms",
-                                    "How long the first rebalance waits for further members.")
+                                    "The time that the coordinator waits for more members before the first rebalance.")
                             .defaultFrom(OtherGroupKeys.STREAMS_INITIAL_REBALANCE_DELAY_MS),
                     key(
                                     "streams.assignment.interval.ms",
                                     integer(0, 15000),
                                     "1000",
                                     "ms",
-                                    "Least time between two assignments.")
+                                    "The minimum time between two assignments.")
                             .defaultFrom(OtherGroupKeys.STREAMS_ASSIGNMENT_INTERVAL_MS))
             .build();
 

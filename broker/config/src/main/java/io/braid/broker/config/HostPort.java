@@ -4,10 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /**
- * An address to bind or to connect to. Immutable.
+ * An address to bind or connect to. Immutable.
  *
- * @param host name or address, IPv6 without brackets; empty for "all interfaces"
- * @param port 0 to 65535; 0 picks a free one
+ * @param host a host name or IP address (IPv6 without brackets); empty for all interfaces
+ * @param port 0 to 65535, where 0 selects a free port
  */
 public record HostPort(String host, int port) {
     private static final int MAX_PORT = 65535;
@@ -20,15 +20,15 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Reads {@code host:port}, {@code [ipv6]:port} or {@code :port}.
+     * Parses {@code host:port}, {@code [ipv6]:port} or {@code :port}.
      *
-     * @throws RefusedValueException when there is no such port
-     * @throws IllegalArgumentException when it is none of these
+     * @throws RefusedValueException if the port is out of range
+     * @throws IllegalArgumentException if the address is malformed
      */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0 || colon == text.length() - 1) {
-            throw new IllegalArgumentException("no port in " + text);
+            throw new IllegalArgumentException("missing port in " + text);
         }
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
@@ -37,11 +37,11 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException("IPv6 address without brackets in " + text);
         }
         if (host.chars().anyMatch(c -> c <= ' ' || c == '/' || c == '@' || c == ',')) {
-            throw new IllegalArgumentException("not a host: " + host);
+            throw new IllegalArgumentException("invalid host: " + host);
         }
         String digits = text.substring(colon + 1);
         if (!digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw new IllegalArgumentException("not a port: " + digits);
+            throw new IllegalArgumentException("invalid port: " + digits);
         }
         if (digits.length() > 5) {
             throw outOfRange(digits, 0);
@@ -50,20 +50,20 @@ public record HostPort(String host, int port) {
     }
 
     static RefusedValueException outOfRange(String port, int least) {
-        return new RefusedValueException("port " + port + " is not from " + least + " to " + MAX_PORT);
+        return new RefusedValueException("port " + port + " is outside the range " + least + " to " + MAX_PORT);
     }
 
-    /** Whether this stands for all interfaces, which nobody can connect to. */
+    /** Returns whether this is a wildcard address, which can be bound but not connected to. */
     public boolean isWildcard() {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /** For a socket that listens there. */
+    /** Returns the socket address to bind. */
     public InetSocketAddress toBind() {
         return host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     }
 
-    /** The same host with whatever port is free. */
+    /** Returns the same host with port 0, which selects a free port. */
     public HostPort onAnyPort() {
         return new HostPort(host, 0);
     }

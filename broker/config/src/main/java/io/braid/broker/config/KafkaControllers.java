@@ -10,16 +10,19 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Understands what files written for Apache Kafka say of controllers. There the listener of a controller is among those for clients,
- * marked by {@code controller.listener.names}, and a controller that is the only one names itself in {@code
- * controller.quorum.bootstrap.servers}. Stateless.
+ * Translates the controller settings of a configuration written for Apache Kafka. In Kafka, the controller listener is
+ * one of {@code listeners}, identified by {@code controller.listener.names}, and a single controller lists itself in
+ * {@code controller.quorum.bootstrap.servers}. Stateless.
  */
 final class KafkaControllers {
     static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
 
     private KafkaControllers() {}
 
-    /** The same keys, as a node wants them. What cannot be put in its words stays, to be refused. */
+    /**
+     * Translates the settings to Braid's keys. Settings that cannot be translated are kept, so that validation rejects
+     * them.
+     */
     static Map<String, String> understood(Map<String, String> texts) {
         Map<String, String> own = new HashMap<>(texts);
         List<String> names = ConfigType.split(texts.getOrDefault(KafkaKeys.CONTROLLER_LISTENER_NAMES.name(), ""))
@@ -85,14 +88,14 @@ final class KafkaControllers {
                 }
             }
         } catch (UnknownHostException e) {
-            return; // Validation then asks for advertised.listeners.
+            return; // Validation then reports that advertised.listeners is required.
         }
         if (!advertised.isEmpty()) {
             texts.put(NodeKeys.ADVERTISED_LISTENERS.name(), String.join(",", advertised));
         }
     }
 
-    /** Removes a listener from a list; returns its address, or "" when it is not there. */
+    /** Removes a listener from a list and returns its address, or an empty string if it is not in the list. */
     private static String takeOut(Map<String, String> texts, String key, String prefix) {
         Map<Boolean, List<String>> listeners = ConfigType.split(texts.getOrDefault(key, ""))
                 .collect(Collectors.partitioningBy(
@@ -108,7 +111,11 @@ final class KafkaControllers {
         return listeners.get(true).get(0).substring(prefix.length());
     }
 
-    /** @param host where others find this controller, if that is said */
+    /**
+     * Returns whether the bootstrap servers name only this controller.
+     *
+     * @param host the advertised host of this controller; empty if not configured
+     */
     private static boolean isOnlyController(Map<String, String> texts, String host) {
         String address = texts.getOrDefault(BOOTSTRAP, "").trim();
         String listener =

@@ -13,32 +13,31 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keys of Kafka's brokers for parts that a node does not have. They are taken, in a node's file and from tools that set them
- * on every cluster, and described with Kafka's defaults to those who look for them.
+ * Kafka broker keys for components that Braid does not have. They are accepted from configuration files and from tools
+ * that set them on every cluster, and DescribeConfigs shows them with Kafka's defaults.
  */
 final class KafkaKeys {
 
     static final ConfigKey<List<String>> CONTROLLER_LISTENER_NAMES = list("controller.listener.names", "");
 
-    /** Keys that tune something: without it, there is nothing to tune. */
+    /** Tuning keys that are safe to ignore because the component that they tune does not exist. */
     static final List<ConfigKey<?>> UNUSED = Stream.of(
                     because(
-                            "Requests that wait are bounded by their bytes, see queued.max.request.bytes, and need no sweeping.",
+                            "Pending requests are limited by size (see queued.max.request.bytes) and need no purging.",
                             count("queued.max.requests", "500"),
                             count("fetch.purgatory.purge.interval.requests", "1000"),
                             count("producer.purgatory.purge.interval.requests", "1000"),
                             count("delete.records.purgatory.purge.interval.requests", "1"),
                             count("share.fetch.purgatory.purge.interval.requests", "1000")),
                     because(
-                            "Work in the background has a few threads of its own, whose number is fixed.",
+                            "Background work runs on a fixed number of dedicated threads.",
                             count("background.threads", "10").atRunTime(),
                             large("log.initial.task.delay.ms", "30000")),
                     because(
-                            "Connections are accepted as fast as they come; how many there may be is limited.",
+                            "The number of connections is limited, but not the rate at which they are accepted.",
                             count("max.connection.creation.rate", "2147483647").atRunTime()),
                     because(
-                            "A follower has two connections to a leader, however many partitions it follows, and is sent"
-                                    + " what there is at once.",
+                            "A follower has two connections to each leader, regardless of the number of partitions, and" + " the leader sends available data immediately.",
                             count("num.replica.fetchers", "1").atRunTime(),
                             count("replica.fetch.backoff.ms", "1000"),
                             count("replica.fetch.min.bytes", "1"),
@@ -46,39 +45,38 @@ final class KafkaKeys {
                             count("replica.socket.timeout.ms", "30000"),
                             count("replica.socket.receive.buffer.bytes", "65536")),
                     because(
-                            "Followers limit what they copy: see follower.replication.throttled.rate.",
+                            "Replication is throttled on the follower. See follower.replication.throttled.rate.",
                             large("leader.replication.throttled.rate", "9223372036854775807")
                                     .atRunTime(),
                             count("replication.quota.window.num", "11"),
                             count("replication.quota.window.size.seconds", "1")),
                     because(
-                            "Logs do not move between the directories of a node.",
+                            "Logs are not moved between the directories of a node.",
                             large("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807")
                                     .atRunTime(),
                             count("alter.log.dirs.replication.quota.window.num", "11"),
                             count("alter.log.dirs.replication.quota.window.size.seconds", "1"),
                             count("num.replica.alter.log.dirs.threads", "")),
                     because(
-                            "A directory that fails is given up at once, and shards write checkpoints by their bytes: see"
-                                    + " log.checkpoint.bytes.",
+                            "A failed log directory is taken offline immediately, and shards write checkpoints based on" + " size. See log.checkpoint.bytes.",
                             large("log.dir.failure.timeout.ms", "30000"),
                             large("replica.high.watermark.checkpoint.interval.ms", "5000"),
                             count("log.flush.offset.checkpoint.interval.ms", "60000"),
                             count("log.flush.start.offset.checkpoint.interval.ms", "60000")),
                     because(
-                            "The segments of shards are sealed one by one as it is, and forced as log.flush.interval.ms says.",
+                            "Shards already seal their segments at different times, and log.flush.interval.ms controls" + " flushing.",
                             large("log.roll.jitter.ms", "").atRunTime(),
                             count("log.roll.jitter.hours", "0"),
                             large("log.flush.scheduler.interval.ms", "9223372036854775807")),
                     because(
-                            "Nodes have one limit for requests among them: see controller.quorum.request.timeout.ms.",
+                            "Requests between nodes have a single timeout. See controller.quorum.request.timeout.ms.",
                             count("request.timeout.ms", "30000"),
                             count("controller.socket.timeout.ms", "30000"),
                             large("socket.connection.setup.timeout.ms", "10000"),
                             large("socket.connection.setup.timeout.max.ms", "30000"),
                             count("initial.broker.registration.timeout.ms", "60000")),
                     because(
-                            "The metadata log is kept short by snapshots that are taken by its length.",
+                            "Snapshots, triggered by the length of the metadata log, limit its size.",
                             large("metadata.log.max.record.bytes.between.snapshots", "20971520"),
                             large("metadata.log.max.snapshot.interval.ms", "3600000"),
                             count("metadata.log.segment.bytes", "1073741824"),
@@ -89,7 +87,7 @@ final class KafkaKeys {
                             count("internal.metadata.log.segment.bytes", ""),
                             count("internal.metadata.max.batch.size.in.bytes", "8388608")),
                     because(
-                            "Controllers agree by Raft as Apache Ratis has it; who they are is changed with braid quorum.",
+                            "The controllers use the Raft implementation of Apache Ratis. Use braid quorum to change the" + " membership.",
                             count("metadata.max.idle.interval.ms", "500"),
                             count("controller.quorum.append.linger.ms", "25"),
                             key("controller.quorum.auto.join.enable", bool(), "false"),
@@ -101,25 +99,25 @@ final class KafkaKeys {
                             large("controller.performance.always.log.threshold.ms", "2000"),
                             large("controller.performance.sample.period.ms", "60000")),
                     because(
-                            "Where a pool allows unclean elections, they happen at once.",
+                            "If a pool allows unclean elections, they happen immediately.",
                             large("unclean.leader.election.interval.ms", "300000")),
                     because(
-                            "A node that cannot start says why and ends; while it waits for others it goes on.",
+                            "A node that cannot start logs the reason and exits. It waits for other nodes without a time limit.",
                             large("server.max.startup.time.ms", "9223372036854775807")),
                     because(
-                            "What is answered is stable.",
+                            "Braid supports only stable versions.",
                             key("unstable.api.versions.enable", bool(), "false"),
                             key("unstable.feature.versions.enable", bool(), "false")),
                     because(
-                            "A node that is stopped always hands over what it leads.",
+                            "A node always transfers its leadership when it is shut down.",
                             key("controlled.shutdown.enable", bool(), "true")),
                     because(
-                            "Nodes reach each other at listeners of their own: see controller.listener and inter.broker.listener.",
+                            "Nodes connect to each other on dedicated listeners. See controller.listener and" + " inter.broker.listener.",
                             key("inter.broker.listener.name", text(), ""),
                             CONTROLLER_LISTENER_NAMES,
                             list("early.start.listeners", "")),
                     because(
-                            "Metrics are read over HTTP: see admin.listener.",
+                            "Metrics are served over HTTP. See admin.listener.",
                             list("metric.reporters", "").atRunTime(),
                             count("metrics.num.samples", "2"),
                             key("metrics.recording.level", text(), "INFO"),
@@ -134,7 +132,7 @@ final class KafkaKeys {
                             count("controller.quota.window.num", "11"),
                             count("controller.quota.window.size.seconds", "1")),
                     because(
-                            "There is no remote storage.",
+                            "Remote storage is not supported.",
                             key("follower.fetch.last.tiered.offset.enable", bool(), "false")
                                     .atRunTime(),
                             count("remote.fetch.max.wait.ms", "500").atRunTime(),
@@ -173,33 +171,31 @@ final class KafkaKeys {
                             key("remote.log.storage.manager.class.path", text(), ""),
                             key("remote.log.storage.manager.impl.prefix", text(), "rsm.config.")),
                     because(
-                            "Groups are looked after by the threads of the shards that hold their offsets, see shard.threads; what"
-                                    + " waits for one shard is written together.",
+                            "Groups are managed by the threads of the shards that store their offsets (see" + " shard.threads). Pending writes to a shard are batched.",
                             count("group.coordinator.threads", "4"),
                             count("group.coordinator.background.threads", "2"),
                             count("group.coordinator.append.linger.ms", "-1"),
                             count("group.coordinator.cached.buffer.max.bytes", "1048588")
                                     .atRunTime()),
                     because(
-                            "Groups of the classic and of the consumer protocol are served side by side, always.",
+                            "The classic protocol and the consumer protocol are always both enabled.",
                             list("group.coordinator.rebalance.protocols", "classic,consumer,streams")),
                     because(
-                            "A subscription by a pattern sees a new topic at once.",
+                            "A pattern subscription picks up new topics immediately.",
                             count("group.consumer.regex.refresh.interval.ms", "600000")),
                     because(
-                            "A commit is answered when the in-sync replicas have it; clients limit how long they wait.",
+                            "An offset commit completes when the in-sync replicas have it. Clients apply their own timeout.",
                             count("offsets.commit.timeout.ms", "5000")),
                     because(
-                            "Committed offsets are written and read like other records: without a codec, in the segments of a"
-                                    + " shard.",
+                            "Committed offsets are stored uncompressed in the segments of a shard, and are read like" + " other records.",
                             count("offsets.load.buffer.size", "5242880"),
                             count("offsets.topic.compression.codec", "0"),
                             count("offsets.topic.segment.bytes", "104857600")),
                     because(
-                            "Producers past producer.id.expiration.ms are looked for all the time.",
+                            "The broker checks continuously for producers that have exceeded producer.id.expiration.ms.",
                             count("producer.id.expiration.check.interval.ms", "600000")),
                     because(
-                            "There are no share groups.",
+                            "Share groups are not supported.",
                             list("group.share.assignors", "simple"),
                             count("group.share.min.session.timeout.ms", "45000"),
                             count("group.share.max.session.timeout.ms", "60000"),
@@ -231,7 +227,7 @@ final class KafkaKeys {
                             count("share.coordinator.threads", "1"),
                             count("share.coordinator.write.timeout.ms", "5000")),
                     because(
-                            "There are no streams groups.",
+                            "Streams groups are not supported.",
                             count("group.streams.min.session.timeout.ms", "45000"),
                             count("group.streams.max.session.timeout.ms", "60000"),
                             count("group.streams.min.heartbeat.interval.ms", "5000"),
@@ -240,7 +236,7 @@ final class KafkaKeys {
                             count("group.streams.max.assignment.interval.ms", "15000"),
                             count("group.streams.max.standby.replicas", "2")),
                     because(
-                            "The coordinator of transactions does not work that way.",
+                            "These keys do not apply to Braid's transaction coordinator.",
                             key("transaction.partition.verification.enable", bool(), "true")
                                     .atRunTime(),
                             count("transaction.state.log.min.isr", "2"),
@@ -250,7 +246,7 @@ final class KafkaKeys {
                             count("add.partitions.to.txn.retry.backoff.ms", "20"),
                             count("add.partitions.to.txn.retry.backoff.max.ms", "100")),
                     because(
-                            "Transactions have one phase.",
+                            "Two-phase commit is not supported.",
                             key("transaction.two.phase.commit.enable", bool(), "false")))
             .flatMap(List::stream)
             .toList();
@@ -260,41 +256,40 @@ final class KafkaKeys {
             oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
             "PLAINTEXT",
             "",
-            "Brokers use mutual TLS if cluster.tls.key.file is set, whatever this value is. Any value but PLAINTEXT requires"
-                    + " that key, or an inter.broker.listener on the loopback interface.");
+            "Kafka's security protocol between brokers. Braid's brokers use mutual TLS if" + " cluster.tls.key.file is set, regardless of this value. Any value other than PLAINTEXT" + " requires that key, or an inter.broker.listener on the loopback interface.");
     static final ConfigKey<Boolean> REMOTE_STORAGE = ConfigKey.key(
             "remote.log.storage.system.enable",
-            ConfigType.of(Wire.BOOLEAN, "false: there is no remote storage", text -> {
+            ConfigType.of(Wire.BOOLEAN, "false, because remote storage is not supported", text -> {
                 require(!bool().parse(text));
                 return false;
             }),
             "false",
             "",
-            "Only false is accepted: there is no remote storage.");
+            "Whether remote storage is enabled.");
 
     private KafkaKeys() {}
 
-    /** Refuses what a cluster would not be what its file says without. */
+    /** Rejects the Kafka keys that cannot be ignored, because the cluster would not behave as configured. */
     static ConfigTable.Builder refuse(ConfigTable.Builder table) {
-        String noClasses = "classes from elsewhere are not loaded";
+        String noClasses = "plugin classes are not supported";
         return table.refuse("ssl.engine.factory.class", noClasses)
-                .refuse("sasl.", "is for clients: nodes know each other by certificates")
-                .refuse("listener.name.", "is no setting that a listener can have for itself")
-                .refuse("delegation.token.", "there are no delegation tokens")
+                .refuse("sasl.", "applies only to clients; nodes authenticate each other with certificates")
+                .refuse("listener.name.", "cannot be set per listener")
+                .refuse("delegation.token.", "delegation tokens are not supported")
                 .refuse("principal.builder.class", noClasses)
-                .refuse("create.topic.policy.class.name", "there are no policies for topics")
-                .refuse("alter.config.policy.class.name", "there are no policies for configs")
-                .refuse("client.quota.callback.class", "quotas are in the metadata: see braid quotas")
-                .refuse("config.providers", "values are taken as they are written; the environment can give them too")
+                .refuse("create.topic.policy.class.name", "topic creation policies are not supported")
+                .refuse("alter.config.policy.class.name", "config policies are not supported")
+                .refuse("client.quota.callback.class", "quota callbacks are not supported; set quotas with braid quotas")
+                .refuse("config.providers", "config providers are not supported; use literal values or environment variables")
                 .refuse(
                         "controller.quorum.bootstrap.servers",
-                        "controllers are not looked for: name all of them in controller.quorum.voters")
-                .refuse("zookeeper.", "there is no ZooKeeper: the controllers are in controller.quorum.voters")
-                .refuse("cordoned.log.dirs", "a directory cannot be cordoned: drain the broker with braid shards drain")
+                        "controller discovery is not supported; list all controllers in controller.quorum.voters")
+                .refuse("zookeeper.", "ZooKeeper is not supported; list the controllers in controller.quorum.voters")
+                .refuse("cordoned.log.dirs", "log directories cannot be cordoned; drain the broker with braid shards drain")
                 .refuse("security.providers", noClasses)
-                .refuse("rsm.config.", "there is no remote storage")
-                .refuse("rlmm.config.", "there is no remote storage")
-                .refuse("remote.", "there is no remote storage");
+                .refuse("rsm.config.", "remote storage is not supported")
+                .refuse("rlmm.config.", "remote storage is not supported")
+                .refuse("remote.", "remote storage is not supported");
     }
 
     private static List<ConfigKey<?>> because(String why, ConfigKey<?>... keys) {
@@ -317,11 +312,11 @@ final class KafkaKeys {
         return key(name, ConfigType.setOf("a list", element -> element), defaultText);
     }
 
-    /** The type itself, or one that also allows no value if there is none by default. */
+    /** Returns the type, extended to allow an empty value if the default is empty. */
     private static <T> ConfigType<?> orNothing(ConfigType<T> type, String defaultText) {
         return defaultText.isEmpty()
                 ? ConfigType.of(
-                        type.wire(), type.allowed() + ", or nothing", text -> text.isEmpty() ? "" : type.parse(text))
+                        type.wire(), type.allowed() + ", or empty", text -> text.isEmpty() ? "" : type.parse(text))
                 : type;
     }
 }

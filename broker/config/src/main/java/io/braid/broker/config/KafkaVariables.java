@@ -130,7 +130,7 @@ final class KafkaVariables {
         return unused;
     }
 
-    /** Returns the problems that must prevent the start. */
+    /** Returns the problems that must prevent the node from starting. */
     List<ConfigProblem> problems() {
         return problems;
     }

@@ -3,19 +3,19 @@ package io.braid.broker.config;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** APPEND and SUBTRACT of IncrementalAlterConfigs on the text of a list. */
+/** Implements the APPEND and SUBTRACT operations of IncrementalAlterConfigs on comma-separated lists. */
 public final class ListEdit {
 
     private ListEdit() {}
 
-    /** {@code current} with the elements of {@code added} that it lacks at its end. */
+    /** Appends the elements of {@code added} that are not yet in {@code current}. */
     public static String append(String current, String added) {
         Set<String> elements = elements(current);
         elements.addAll(elements(added));
         return String.join(",", elements);
     }
 
-    /** {@code current} without the elements of {@code removed}. */
+    /** Removes the elements of {@code removed} from {@code current}. */
     public static String subtract(String current, String removed) {
         Set<String> elements = elements(current);
         elements.removeAll(elements(removed));

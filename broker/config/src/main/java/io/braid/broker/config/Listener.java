@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * A named address that Kafka clients connect to. Immutable.
  *
- * @param name upper case, such as {@code PLAINTEXT}
+ * @param name the name in upper case, such as {@code PLAINTEXT}
  */
 public record Listener(String name, HostPort address) {
 
@@ -14,19 +14,19 @@ public record Listener(String name, HostPort address) {
         Objects.requireNonNull(name);
         Objects.requireNonNull(address);
         if (!name.matches("[A-Z0-9_.-]{1,64}")) {
-            throw new IllegalArgumentException("not a listener name: " + name);
+            throw new IllegalArgumentException("invalid listener name: " + name);
         }
     }
 
     /**
-     * Reads {@code NAME://host:port}.
+     * Parses {@code NAME://host:port}.
      *
-     * @throws IllegalArgumentException when it is not that
+     * @throws IllegalArgumentException if the value is malformed
      */
     public static Listener parse(String text) {
         int end = text.indexOf("://");
         if (end <= 0) {
-            throw new IllegalArgumentException("no NAME:// in " + text);
+            throw new IllegalArgumentException("missing NAME:// in " + text);
         }
         return new Listener(text.substring(0, end).toUpperCase(Locale.ROOT), HostPort.parse(text.substring(end + 3)));
     }

@@ -10,13 +10,13 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * What one listener for clients speaks, and its settings: those of {@code listener.name.NAME.KEY}, else those of {@code
- * KEY}. Immutable.
+ * The security protocol and settings of one client listener. {@code listener.name.NAME.KEY} takes precedence over
+ * {@code KEY}. Immutable.
  */
 public final class ListenerConfig {
     static final String PREFIX = "listener.name.";
 
-    /** What {@code admin.listener} is called in keys for listeners. */
+    /** The name of {@code admin.listener} in per-listener keys. */
     static final String ADMIN = "ADMIN";
 
     private final ConfigValues values;
@@ -30,19 +30,20 @@ public final class ListenerConfig {
     }
 
     /**
-     * The settings of one of the node's listeners.
+     * Returns the settings of one of the node's listeners.
      *
-     * @param listener from the same values
+     * @param listener a listener defined in {@code values}
      */
     public static ListenerConfig of(ConfigValues values, Listener listener) {
         SecurityProtocol protocol = protocol(values, listener)
-                .orElseThrow(() -> new IllegalArgumentException("no protocol for " + listener));
+                .orElseThrow(() -> new IllegalArgumentException("no security protocol is defined for " + listener));
         return new ListenerConfig(values, listener, protocol);
     }
 
     /**
-     * The settings of {@code admin.listener}, which are those of a listener called ADMIN. It speaks SSL if {@code listener.security.protocol.map} says so,
-     * and else PLAINTEXT, also where clients have a listener of that name.
+     * Returns the settings of {@code admin.listener}, which is configured under the listener name ADMIN. It uses SSL if
+     * {@code listener.security.protocol.map} maps ADMIN to SSL. It uses PLAINTEXT otherwise, and also if a client
+     * listener is named ADMIN.
      */
     public static ListenerConfig ofAdmin(ConfigValues values) {
         Listener listener = new Listener(ADMIN, values.get(NodeKeys.ADMIN_LISTENER));
@@ -60,8 +61,8 @@ public final class ListenerConfig {
     }
 
     /**
-     * What a listener speaks: what {@code listener.security.protocol.map} says, else what its name is. Any other name stands for
-     * PLAINTEXT as long as nothing of the node is secured; empty if something is.
+     * Returns the listener's protocol from {@code listener.security.protocol.map}, or else the protocol that matches
+     * its name. For any other name, returns PLAINTEXT if the node has no security settings, and empty if it has.
      */
     static Optional<SecurityProtocol> protocol(ConfigValues values, Listener listener) {
         Map<String, SecurityProtocol> protocols = values.get(ListenerKeys.PROTOCOLS);
@@ -111,35 +112,38 @@ public final class ListenerConfig {
         return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
     }
 
-    /** The value for this listener. */
+    /** Returns the value for this listener. */
     public <T> T get(ConfigKey<T> key) {
         return get(key, "");
     }
 
-    /** The value for this listener and a SASL mechanism: {@code listener.name.NAME.MECHANISM.KEY} is the strongest. */
+    /**
+     * Returns the value for this listener and a SASL mechanism. {@code listener.name.NAME.MECHANISM.KEY} takes
+     * precedence.
+     */
     public <T> T get(ConfigKey<T> key, String mechanism) {
         String own = prefix() + prefixOf(mechanism) + key.name();
         return values.get(key.named(values.isGiven(own) ? own : nameOf(key)));
     }
 
-    /** The name under which a key is given for this listener; its own where it is not given at all. */
+    /** Returns the listener-prefixed name of the key if that is set, otherwise the plain name. */
     public String nameOf(ConfigKey<?> key) {
         String own = prefix() + key.name();
         return values.isGiven(own) ? own : key.name();
     }
 
-    /** A problem with the value for this listener. */
+    /** Creates a problem for this listener's value of the key. */
     public ConfigProblem problem(ConfigKey<?> key, String reason) {
         ConfigKey<?> given = key.named(nameOf(key));
         return new ConfigProblem(given.name(), given.shown(values.text(given)), reason);
     }
 
-    /** The settings as Kafka's classes take them. */
+    /** Returns the settings in the form that Kafka's security classes expect. */
     public Map<String, Object> forKafka() {
         return forKafka("");
     }
 
-    /** The same for one SASL mechanism. */
+    /** Returns the settings of one SASL mechanism in the form that Kafka's security classes expect. */
     public Map<String, Object> forKafka(String mechanism) {
         Map<String, String> texts = new HashMap<>();
         for (String prefix : List.of("", prefix(), prefix() + prefixOf(mechanism))) {

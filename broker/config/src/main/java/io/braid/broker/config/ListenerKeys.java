@@ -9,33 +9,33 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Keys that say what the listeners for clients speak. */
+/** The keys for the protocol and gateway mode of client listeners. */
 public final class ListenerKeys {
     public static final ConfigKey<Map<String, SecurityProtocol>> PROTOCOLS = key(
             "listener.security.protocol.map",
             ConfigType.of(
                     Wire.STRING,
-                    "a list of NAME:PROTOCOL, where a protocol is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
+                    "a list of NAME:PROTOCOL, where PROTOCOL is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
                     ListenerKeys::protocols),
             "",
             "",
-            "What the listeners speak, by their names. A listener that is called like a protocol speaks that one.");
+            "The security protocol of each listener, by listener name. A listener that is named after a" + " protocol uses that protocol by default.");
 
-    /** Only as {@code listener.name.NAME.gateway}, see {@link ListenerConfig}. */
+    /** Valid only as {@code listener.name.NAME.gateway}. See {@link ListenerConfig}. */
     public static final ConfigKey<Boolean> GATEWAY = key(
             "gateway",
             ConfigType.bool(),
             "false",
             "",
-            "Whether clients of the listener see one node, this one, which passes on what other brokers serve.");
+            "Whether the listener is a gateway. Its clients see only this node, which forwards their" + " requests to the other brokers.");
 
-    /** Only as {@code listener.name.NAME.gateway.direct}. */
+    /** Valid only as {@code listener.name.NAME.gateway.direct}. */
     public static final ConfigKey<String> DIRECT = key(
             "gateway.direct",
             ConfigType.text(),
             "",
             "",
-            "Listener whose addresses Braid's own clients of this gateway may try, to reach all brokers without it.");
+            "The listener whose addresses Braid's own clients can try in order to bypass this gateway and" + " connect to all brokers directly.");
 
     private ListenerKeys() {}
 

@@ -13,26 +13,26 @@ import java.util.TreeMap;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loggers of this process and their levels, which may be changed while it runs and are what the logging configuration says
- * again after a restart (resource BROKER_LOGGER, KIP-412). Thread-safe.
+ * The log levels of this process (resource BROKER_LOGGER, KIP-412). They can be changed at run time and revert to the
+ * logging configuration on restart. Thread-safe.
  */
 public final class LoggerLevels {
     public static final String ROOT = "root";
 
-    /** Logback has nothing above ERROR, so that this silences a logger. */
+    /** Logback has no level above ERROR, so FATAL turns a logger off. */
     private static final String SILENT = "FATAL";
 
     private static final ConfigType<String> LEVEL = oneOf("TRACE", "DEBUG", "INFO", "WARN", "ERROR", SILENT);
 
     private final Optional<LoggerContext> context;
-    /** What loggers had before they were first changed here; null for the level of their parent. */
+    /** The original levels of the loggers that were changed; null if the level was inherited. */
     private final Map<String, Level> configured = new HashMap<>();
 
     LoggerLevels(Optional<LoggerContext> context) {
         this.context = context;
     }
 
-    /** Those of this process; there are none unless it logs with Logback. */
+    /** Returns the loggers of this process. There are none unless it uses Logback. */
     public static LoggerLevels ofProcess() {
         return new LoggerLevels(
                 LoggerFactory.getILoggerFactory() instanceof LoggerContext logback
@@ -40,7 +40,7 @@ public final class LoggerLevels {
                         : Optional.empty());
     }
 
-    /** Every logger with the level that it has or inherits. */
+    /** Returns every logger with its effective level. */
     public List<ConfigEntry> describe() {
         Map<String, ConfigEntry> entries = new TreeMap<>();
         for (Logger logger : context.map(LoggerContext::getLoggerList).orElse(List.of())) {
@@ -51,19 +51,19 @@ public final class LoggerLevels {
         return List.copyOf(entries.values());
     }
 
-    /** What is wrong with a level for a logger; empty when nothing is. */
+    /** Validates a logger name and level and returns the problem, if any. */
     public Optional<ConfigProblem> check(String name, String level) {
         return checkName(name).or(() -> keyOf(name).check(level));
     }
 
-    /** What is wrong with the name of a logger; empty when nothing is. */
+    /** Validates a logger name and returns the problem, if any. */
     public Optional<ConfigProblem> checkName(String name) {
         return find(name).isPresent()
                 ? Optional.empty()
-                : Optional.of(new ConfigProblem(name, "", "there is no such logger"));
+                : Optional.of(new ConfigProblem(name, "", "the logger does not exist"));
     }
 
-    /** Sets a level that {@link #check} has nothing against. */
+    /** Sets a level that has passed {@link #check}. */
     public synchronized void set(String name, String level) {
         String word = LEVEL.parse(level);
         find(name).ifPresent(logger -> {
@@ -74,7 +74,7 @@ public final class LoggerLevels {
         });
     }
 
-    /** Gives a logger back the level that it has by the logging configuration. */
+    /** Restores the level from the logging configuration. */
     public synchronized void reset(String name) {
         if (configured.containsKey(name)) {
             Level level = configured.remove(name);
@@ -82,7 +82,7 @@ public final class LoggerLevels {
         }
     }
 
-    /** The logger of a name, without making one that does not exist. */
+    /** Looks up a logger without creating it. */
     private Optional<Logger> find(String name) {
         return context.map(loggers -> loggers.exists(name.equals(ROOT) ? Logger.ROOT_LOGGER_NAME : name));
     }
@@ -92,7 +92,7 @@ public final class LoggerLevels {
     }
 
     private static ConfigKey<String> keyOf(String name) {
-        return ConfigKey.key(name, LEVEL, "INFO", "", "Level of the logger.");
+        return ConfigKey.key(name, LEVEL, "INFO", "", "The level of the logger.");
     }
 
     private static String shown(Level level) {

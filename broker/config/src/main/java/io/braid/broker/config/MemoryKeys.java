@@ -14,55 +14,49 @@ public final class MemoryKeys {
             integer(1, 100),
             "10",
             "% of the heap",
-            "Decoded requests whose responses are not sent yet. Further requests wait. A request that needs more on its own closes"
-                    + " its connection.");
+            "The memory limit for decoded requests whose responses have not been sent. Further requests" + " wait. If a single request exceeds the limit, its connection is closed.");
     public static final ConfigKey<Integer> RESPONSE_HEAP_PERCENT = key(
             "response.heap.percent",
             integer(1, 100),
             "10",
             "% of the heap",
-            "Responses that list or describe resources, until they are encoded. A response that needs more on its own is replaced by"
-                    + " POLICY_VIOLATION.");
+            "The memory limit for list and describe responses that are not yet encoded. A response that" + " exceeds the limit by itself is replaced with a POLICY_VIOLATION error.");
     public static final ConfigKey<Integer> RESPONSE_BUFFER_PERCENT = key(
             "response.buffer.percent",
             integer(1, 100),
             "20",
             "% of direct memory",
-            "Encoded responses that clients have not read yet. Further responses wait. A response that needs more on its own is"
-                    + " replaced by POLICY_VIOLATION.");
+            "The memory limit for encoded responses that clients have not read yet. Further responses" + " wait. A response that exceeds the limit by itself is replaced with a POLICY_VIOLATION" + " error.");
     public static final ConfigKey<Integer> FETCH_SESSION_HEAP_PERCENT = key(
             "fetch.session.heap.percent",
             integer(1, 100),
             "35",
             "% of the heap",
-            "Partitions of incremental fetch sessions, at 256 bytes each. Further clients fetch without a session.");
+            "The memory limit for incremental fetch sessions, which use 256 bytes per partition. Above" + " the limit, clients fetch without a session.");
     public static final ConfigKey<Integer> METADATA_HEAP_PERCENT = key(
             MetadataBudget.SETTING,
             integer(1, 100),
             "40",
             "% of the heap",
-            "Topics (about 200 bytes each), configs, users, quotas and ACLs. The leading controller rejects further ones. Every node"
-                    + " holds all of them, so choose a value that fits the smallest heap.");
+            "The memory limit for topics (about 200 bytes each), configs, users, quotas and ACLs. Above" + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose" + " a value that fits the smallest heap.");
     public static final ConfigKey<Integer> PARTITION_HEAP_PERCENT = key(
             "partition.state.max.heap.percent",
             integer(1, 100),
             "50",
             "% of the heap",
-            "Partitions with data on this broker, at 100 bytes each. Beyond it, the first write to a further partition is rejected.");
+            "The memory limit for partitions that have data on this broker, which use 100 bytes each." + " Above the limit, the first write to any other partition is rejected.");
     public static final ConfigKey<Integer> PRODUCER_HEAP_PERCENT = key(
             "producer.state.max.heap.percent",
             integer(1, 100),
             "20",
             "% of the heap",
-            "Sequence numbers of producers in one pool of shards, at 42 bytes per producer and partition. Each shard gets an equal"
-                    + " part, at least 1 MiB. If producer.state.max.bytes is set, it applies instead.");
+            "The memory limit for producer sequence numbers in one pool of shards, at 42 bytes per" + " producer and partition. Each shard gets an equal share of at least 1 MiB. If" + " producer.state.max.bytes is set, it applies instead.");
     public static final ConfigKey<Integer> STATE_HEAP_PERCENT = key(
             "state.max.heap.percent",
             integer(1, 100),
             "70",
             "% of the heap",
-            "Metadata, partitions, producers, coordinator state and fetch sessions together. The limit of each shrinks to what the"
-                    + " others leave, but not below a tenth of its own setting.");
+            "The combined memory limit for metadata, partitions, producers, coordinator state and fetch" + " sessions. Each individual limit shrinks to the memory that the others leave free, but not" + " below a tenth of its configured value.");
 
     private MemoryKeys() {}
 
@@ -71,7 +65,7 @@ public final class MemoryKeys {
         return Runtime.getRuntime().maxMemory() / 100 * values.get(percent);
     }
 
-    /** Returns the memory of one shard for the sequence numbers of producers. */
+    /** Returns the memory limit of one shard for producer sequence numbers. */
     static long producerBytesPerShard(ConfigValues values) {
         long most = values.get(NodeKeys.PRODUCER_STATE_MAX_BYTES);
         if (values.isGiven(NodeKeys.PRODUCER_STATE_MAX_BYTES.name())) {

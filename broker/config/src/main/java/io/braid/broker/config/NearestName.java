@@ -4,12 +4,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what a mistyped name was meant to be. */
+/** Suggests a correction for a misspelled name. */
 final class NearestName {
 
     private NearestName() {}
 
-    /** The candidate with the fewest edits to {@code name}, if these are few enough to call it a mistype. */
+    /** Returns the candidate with the smallest edit distance to {@code name}, if it is close enough to be a typo. */
     static Optional<String> of(String name, Collection<String> candidates) {
         int limit = Math.max(2, Math.min(name.length(), 100) / 3);
         if (name.length() > 100) {
@@ -20,7 +20,7 @@ final class NearestName {
                 .min(Comparator.comparingInt((String c) -> edits(name, c)).thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Levenshtein distance. */
+    /** Returns the Levenshtein distance. */
     static int edits(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Everything that a node is told at its start, by component. Immutable.
+ * The static configuration of a node, grouped by component. Immutable.
  *
- * @param values the same as texts, for DescribeConfigs
+ * @param values the same settings as strings, for DescribeConfigs
  */
 public record NodeConfig(
         Identity node,
@@ -28,9 +28,9 @@ public record NodeConfig(
         ConfigValues values) {
 
     /**
-     * Who the node is.
+     * The identity of the node.
      *
-     * @param rack of {@code broker.rack}
+     * @param rack the value of {@code broker.rack}
      */
     public record Identity(int nodeId, Set<Role> roles, Optional<String> rack) {
         public Identity {
@@ -48,13 +48,13 @@ public record NodeConfig(
     }
 
     /**
-     * Where the node listens. A port may be 0: the one that the system picks is known once it is bound.
+     * The addresses of the node. A port may be 0, in which case the actual port is known only after binding.
      *
-     * @param clients for Kafka clients, to bind
-     * @param advertised what clients are told, one for each of {@code clients} in the same order; a port 0 stands for
-     *     the port that was bound
-     * @param interBroker for the other brokers, to bind
-     * @param interBrokerAdvertised what they are told; a port 0 stands for the port that was bound
+     * @param clients the bind addresses for Kafka clients
+     * @param advertised the advertised address of each of {@code clients}, in the same order; port 0 means the
+     *     bound port
+     * @param interBroker the bind address for other brokers
+     * @param interBrokerAdvertised the address advertised to other brokers; port 0 means the bound port
      */
     public record Listeners(
             List<Listener> clients,
@@ -70,7 +70,7 @@ public record NodeConfig(
         }
     }
 
-    /** The shards' logs. */
+    /** The settings of the shared logs. */
     public record Log(
             List<Path> directories,
             FlushMode flush,
@@ -91,7 +91,7 @@ public record NodeConfig(
         }
     }
 
-    /** Topics that are created without saying more, and the limits of all. */
+    /** The defaults and limits for topics. */
     public record Topics(
             int numPartitions,
             short defaultReplicationFactor,
@@ -100,12 +100,12 @@ public record NodeConfig(
             int maxPartitions) {}
 
     /**
-     * The client listeners' sockets.
+     * The socket settings of the client listeners.
      *
-     * @param threads event loops, at least 1
-     * @param maxIdleMs -1 for never
-     * @param sendBufferBytes -1 for the system's
-     * @param receiveBufferBytes -1 for the system's
+     * @param threads the number of event loops, at least 1
+     * @param maxIdleMs the idle timeout, or -1 for none
+     * @param sendBufferBytes the send buffer size, or -1 for the OS default
+     * @param receiveBufferBytes the receive buffer size, or -1 for the OS default
      */
     public record Network(
             int threads,
@@ -117,7 +117,7 @@ public record NodeConfig(
             long maxQueuedRequestBytes,
             long maxConnectionResponseBytes) {}
 
-    /** Produce, fetch and describe requests. */
+    /** The settings for produce, fetch and describe requests. */
     public record Requests(
             int shardThreads,
             int readerThreads,
@@ -128,21 +128,21 @@ public record NodeConfig(
             boolean rackAwareFetch) {}
 
     /**
-     * Shards of which this node is not the only replica.
+     * The replication settings.
      *
-     * @param copying unless it was altered while the node runs
+     * @param copying the initial limits, which can be updated dynamically
      */
     public record Replication(int fetchMaxBytes, int fetchWaitMaxMs, long lagTimeMaxMs, CopyLimits copying) {}
 
     /**
-     * The metadata quorum and the broker's session with it.
+     * The settings of the metadata quorum and of the broker's session with it.
      *
-     * @param voters all controllers; empty when this node is the only one
-     * @param directory of the metadata log
-     * @param shardsPerPool 0 leaves it to the number of brokers
-     * @param minBrokersForPool before a pool with several replicas is made
-     * @param balanceIntervalMs between elections of preferred leaders; 0 for none
-     * @param raftTls key, certificate and authority of the Raft listener
+     * @param voters all controllers; empty if this node is the only one
+     * @param directory the directory of the metadata log
+     * @param shardsPerPool the number of shards in a new pool, or 0 to derive it from the number of brokers
+     * @param minBrokersForPool the number of brokers required to create a replicated pool
+     * @param balanceIntervalMs the interval between preferred leader elections, or 0 to disable them
+     * @param raftTls the key, certificate and CA of the Raft listener
      */
     public record Quorum(
             List<QuorumVoter> voters,
@@ -161,14 +161,14 @@ public record NodeConfig(
         }
     }
 
-    /** PEM files: private key, certificate chain, and the certificates that sign those of the others. */
+    /** The PEM files with the private key, the certificate chain and the trusted CA certificates. */
     public record TlsPaths(Path key, Path certificate, Path authority) {}
 
     /**
-     * Reads a node's configuration. Relative directories are those of the process.
+     * Parses a node's configuration. Relative paths are resolved against the working directory.
      *
-     * @param texts by key; what is missing has its default
-     * @throws ConfigException with everything that is wrong
+     * @param texts the values by key; missing keys use their defaults
+     * @throws ConfigException with all problems, if there are any
      */
     public static NodeConfig parse(Map<String, String> texts) throws ConfigException {
         ConfigValues values = NodeKeys.TABLE.parse(KafkaControllers.understood(texts));
@@ -205,7 +205,8 @@ public record NodeConfig(
         if (v.get(QuorumKeys.VOTERS).isEmpty()
                 && !v.isGiven(NodeKeys.INTER_BROKER_LISTENER.name())
                 && !v.isGiven(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER.name())) {
-            // Nobody may ever connect to a node alone: it should not keep a second one on the machine from starting.
+            // A standalone node may never get a peer connection, so its port must not block a second node on the
+            // machine.
             interBroker = interBroker.onAnyPort();
         }
         return new Listeners(

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** What must hold between the keys of a node, each of which is valid by itself. */
+/** Validates the constraints between node keys that are individually valid. */
 final class NodeConfigChecks {
 
     private final ConfigValues values;
@@ -43,17 +43,17 @@ final class NodeConfigChecks {
         for (Listener listener : advertised) {
             told.add(listener.name());
             if (!bound.contains(listener.name())) {
-                refuse(NodeKeys.ADVERTISED_LISTENERS, listener.name() + " is not one of listeners");
+                refuse(NodeKeys.ADVERTISED_LISTENERS, listener.name() + " is not defined in listeners");
             }
             if (listener.address().isWildcard()) {
-                refuse(NodeKeys.ADVERTISED_LISTENERS, "clients cannot connect to " + listener + ": name a host");
+                refuse(NodeKeys.ADVERTISED_LISTENERS, "clients cannot connect to the wildcard address " + listener + "; specify a host");
             }
         }
         for (Listener listener : clients) {
             if (listener.address().isWildcard() && !told.contains(listener.name())) {
                 refuse(
                         NodeKeys.LISTENERS,
-                        listener + " is on all interfaces: say in advertised.listeners where clients find it");
+                        listener + " binds to all interfaces; set the address for clients in advertised.listeners");
             }
         }
         controllers(clients);
@@ -63,15 +63,14 @@ final class NodeConfigChecks {
         distinctPorts(clients);
     }
 
-    /** In Kafka's files the controllers' listeners are among the others. */
+    /** Kafka configurations list the controller listeners among the client listeners. */
     private void controllers(List<Listener> clients) {
         List<String> names = values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES);
         for (Listener listener : clients) {
             if (names.contains(listener.name())) {
                 refuse(
                         NodeKeys.LISTENERS,
-                        listener + " is for controllers by controller.listener.names: give its address to"
-                                + " controller.listener instead");
+                        listener + " is listed in controller.listener.names; move its address to controller.listener");
             }
         }
     }
@@ -82,13 +81,12 @@ final class NodeConfigChecks {
             if (protocol.isEmpty()) {
                 refuse(
                         ListenerKeys.PROTOCOLS,
-                        "does not say what " + listener + " speaks: add " + listener.name() + ":PLAINTEXT or another"
-                                + " protocol");
+                        "defines no security protocol for " + listener + "; add " + listener.name() + ":PLAINTEXT or another protocol");
             }
         }
         SecurityProtocol admin = ListenerConfig.ofAdmin(values).protocol();
         if (admin != SecurityProtocol.PLAINTEXT && admin != SecurityProtocol.SSL) {
-            refuse(ListenerKeys.PROTOCOLS, "says " + admin + " for ADMIN, which speaks HTTP over PLAINTEXT or SSL");
+            refuse(ListenerKeys.PROTOCOLS, "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
         List<String> prefixes = Stream.concat(clients.stream().map(Listener::name), Stream.of(ListenerConfig.ADMIN))
                 .map(name -> ListenerConfig.PREFIX + name.toLowerCase(Locale.ROOT) + ".")
@@ -96,7 +94,7 @@ final class NodeConfigChecks {
         values.given().forEach((name, text) -> {
             if (name.startsWith(ListenerConfig.PREFIX) && prefixes.stream().noneMatch(name::startsWith)) {
                 ConfigKey<?> key = values.table().find(name).orElseThrow();
-                problems.add(new ConfigProblem(name, key.shown(text), "is for a listener that is not in listeners"));
+                problems.add(new ConfigProblem(name, key.shown(text), "refers to a listener that is not defined in listeners"));
             }
         });
     }
@@ -114,7 +112,7 @@ final class NodeConfigChecks {
                         ListenerConfig.PREFIX + listener.name().toLowerCase(Locale.ROOT) + "."
                                 + ListenerKeys.DIRECT.name(),
                         direct,
-                        "is not another one of listeners"));
+                        "must name another listener defined in listeners"));
             }
         }
     }
@@ -122,15 +120,15 @@ final class NodeConfigChecks {
     private void interBroker() {
         List<HostPort> advertised = values.get(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER);
         if (advertised.size() > 1) {
-            refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "names more than one address");
+            refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "must contain only one address");
         }
         if (advertised.stream().anyMatch(HostPort::isWildcard)) {
-            refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "brokers cannot connect to it: name a host");
+            refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "brokers cannot connect to a wildcard address; specify a host");
         }
         if (advertised.isEmpty() && values.get(NodeKeys.INTER_BROKER_LISTENER).isWildcard()) {
             refuse(
                     NodeKeys.INTER_BROKER_LISTENER,
-                    "is on all interfaces: say in advertised.inter.broker.listener where brokers find it");
+                    "binds to all interfaces; set the address for other brokers in advertised.inter.broker.listener");
         }
         PeerSecurity.unmet(new RawSettings(values.given())).stream()
                 .filter(problem -> problem.key().equals(KafkaKeys.INTER_BROKER_SECURITY.name()))
@@ -149,7 +147,7 @@ final class NodeConfigChecks {
     private void distinct(Map<HostPort, String> keys, ConfigKey<?> key, HostPort address) {
         String other = address.port() == 0 ? null : keys.putIfAbsent(address, key.name());
         if (other != null) {
-            refuse(key, address + " is also an address of " + other);
+            refuse(key, address + " is already used by " + other);
         }
     }
 
@@ -157,7 +155,7 @@ final class NodeConfigChecks {
         Set<String> names = new HashSet<>();
         for (Listener listener : listeners) {
             if (!names.add(listener.name())) {
-                refuse(key, "names " + listener.name() + " twice");
+                refuse(key, "lists " + listener.name() + " twice");
             }
         }
     }
@@ -177,7 +175,7 @@ final class NodeConfigChecks {
         if (given > 0 && given < keys.size()) {
             for (ConfigKey<String> key : keys) {
                 if (values.get(key).isEmpty()) {
-                    refuse(key, "TLS needs key, certificate and authority");
+                    refuse(key, "is required, because TLS needs a key, a certificate and a CA file");
                 }
             }
         }
@@ -185,7 +183,7 @@ final class NodeConfigChecks {
 
     private void path(ConfigKey<?> key, String directory) {
         if (directory.indexOf('\0') >= 0) {
-            refuse(key, "a path has no NUL character");
+            refuse(key, "a path must not contain a NUL character");
         }
     }
 
@@ -194,19 +192,19 @@ final class NodeConfigChecks {
         Set<Integer> ids = new HashSet<>();
         for (QuorumVoter voter : voters) {
             if (!ids.add(voter.id())) {
-                refuse(QuorumKeys.VOTERS, "names node " + voter.id() + " twice");
+                refuse(QuorumKeys.VOTERS, "lists node " + voter.id() + " twice");
             }
         }
         List<Role> roles = values.get(NodeKeys.PROCESS_ROLES);
         int nodeId = values.get(NodeKeys.NODE_ID);
         if (roles.contains(Role.CONTROLLER) && !voters.isEmpty() && !ids.contains(nodeId)) {
-            refuse(QuorumKeys.VOTERS, "must name this controller, node " + nodeId);
+            refuse(QuorumKeys.VOTERS, "must include this controller, node " + nodeId);
         }
         if (!roles.contains(Role.CONTROLLER) && voters.isEmpty()) {
-            refuse(QuorumKeys.VOTERS, "must name the controllers, as process.roles has none on this node");
+            refuse(QuorumKeys.VOTERS, "must list the controllers, because process.roles does not include controller");
         }
         if (!roles.contains(Role.CONTROLLER) && ids.contains(nodeId)) {
-            refuse(QuorumKeys.VOTERS, "names this node, which by process.roles is no controller");
+            refuse(QuorumKeys.VOTERS, "includes this node, but process.roles does not include controller");
         }
         if (values.get(QuorumKeys.BROKER_HEARTBEAT_INTERVAL_MS) * 2L
                 > values.get(QuorumKeys.BROKER_SESSION_TIMEOUT_MS)) {

@@ -26,7 +26,7 @@ public final class NodeConfigSources {
 
     private static final String ENVIRONMENT_PREFIX = "BRAID_";
 
-    /** What {@code bin/braid} and the commands of a client read from the environment. */
+    /** Variables that {@code bin/braid} and the client commands read, and that are not configuration keys. */
     static final Set<String> NO_KEYS = Set.of(
             "BRAID_JAVA",
             "BRAID_HEAP",
@@ -40,7 +40,7 @@ public final class NodeConfigSources {
             "BRAID_IMAGE");
 
     private final Map<String, String> texts = new TreeMap<>();
-    /** Key -> the variable that gave the text it has now. */
+    /** The variable that supplied the current value of each key. */
     private final Map<String, String> variables = new HashMap<>();
 
     private final Map<String, String> fallbacks = new HashMap<>();
@@ -54,7 +54,7 @@ public final class NodeConfigSources {
     /**
      * Adds the keys of a properties file.
      *
-     * @throws IOException with a message of one line, when it cannot be read
+     * @throws IOException with a one-line message if the file cannot be read
      */
     public NodeConfigSources file(Path file) throws IOException {
         Properties properties = new Properties();
@@ -64,7 +64,7 @@ public final class NodeConfigSources {
             throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
         }
         Map<String, String> given = new HashMap<>();
-        // Spaces at the end of a line are part of a property, which nobody sees or means.
+        // Properties keeps trailing spaces, which are invisible and never intended.
         properties
                 .stringPropertyNames()
                 .forEach(key -> given.put(key, properties.getProperty(key).strip()));
@@ -199,8 +199,7 @@ public final class NodeConfigSources {
         }
         Map<String, String> settings = JaasFile.settings(jaasFile.get(), config);
         if (settings.isEmpty()) {
-            warnings.add("event=jaas_file_unused file=" + jaasFile.get()
-                    + " reason=\"no SASL listener takes a login module from a KafkaServer section\"");
+            warnings.add("event=jaas_file_unused file=" + jaasFile.get() + " reason=\"no SASL listener uses a login module from a KafkaServer section\"");
             return config;
         }
         all.putAll(settings);

@@ -15,27 +15,27 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The keys of a node, and the table of all of them: the keys of its parts are in classes of their own, such as
- * {@link ReplicationKeys}. They have Kafka's names where they mean the same.
+ * The core node keys, and the table of all node keys. Components define their keys in separate classes, such as
+ * {@link ReplicationKeys}. Keys have Kafka's names where the meaning is the same.
  */
 public final class NodeKeys {
     private static final int MIB = 1 << 20;
 
     private static final ConfigType<HostPort> ADDRESS =
-            ConfigType.of(Wire.STRING, "host:port, where port 0 picks a free one", HostPort::parse);
-    private static final String NAMED_ADDRESSES = "a list of NAME://host:port, each name once";
+            ConfigType.of(Wire.STRING, "host:port, where port 0 selects a free port", HostPort::parse);
+    private static final String NAMED_ADDRESSES = "a list of NAME://host:port with unique names";
 
     // ---- node
     public static final ConfigKey<Integer> NODE_ID = key(
-            "node.id", integer(0, Integer.MAX_VALUE), "1", "", "Identity of the node in the cluster; never reused.");
+            "node.id", integer(0, Integer.MAX_VALUE), "1", "", "The id of this node in the cluster. Never reuse an id.");
     public static final ConfigKey<List<Role>> PROCESS_ROLES = key(
             "process.roles",
             listOf("a list of broker, controller", false, t -> Role.valueOf(t.toUpperCase(Locale.ROOT))),
             "broker,controller",
             "",
-            "What the node does. Both: a node that needs no other.");
+            "The roles of this node. A node with both roles can run standalone.");
     public static final ConfigKey<String> BROKER_RACK =
-            key("broker.rack", text(), "", "", "Rack or zone of the node; replicas are spread over racks.");
+            key("broker.rack", text(), "", "", "The rack or availability zone of this node. Replicas are spread across racks.");
 
     // ---- listeners
     public static final ConfigKey<List<Listener>> LISTENERS = key(
@@ -43,41 +43,39 @@ public final class NodeKeys {
             listOf(NAMED_ADDRESSES, false, Listener::parse),
             "PLAINTEXT://127.0.0.1:9092",
             "",
-            "Addresses for Kafka clients. Port 0 picks a free one, shown in the ready line.");
+            "The addresses on which the node listens for Kafka clients. Port 0 selects a free port, which" + " the node prints in its ready line.");
     public static final ConfigKey<List<Listener>> ADVERTISED_LISTENERS = key(
             "advertised.listeners",
             listOf(NAMED_ADDRESSES, true, Listener::parse),
             "",
             "",
-            "Addresses that clients are told to connect to, by listener name. Not set: those of listeners.");
+            "The addresses that the node advertises to clients, by listener name. If not set, the" + " addresses in listeners are used.");
     public static final ConfigKey<HostPort> CONTROLLER_LISTENER = key(
-            "controller.listener", ADDRESS, "127.0.0.1:9093", "", "Where brokers reach the controller of this node.");
+            "controller.listener", ADDRESS, "127.0.0.1:9093", "", "The address on which this node's controller listens for brokers.");
     public static final ConfigKey<HostPort> RAFT_LISTENER = key(
             "raft.listener",
             ADDRESS,
             "127.0.0.1:9094",
             "",
-            "Where the controllers reach each other. Keep it on a private network.");
+            "The address on which this node's controller listens for other controllers. Keep it on a" + " private network.");
     public static final ConfigKey<HostPort> INTER_BROKER_LISTENER = key(
             "inter.broker.listener",
             ADDRESS,
             "127.0.0.1:9095",
             "",
-            "Where other brokers fetch what this one leads. Never an address for clients: who reaches it could pose as a"
-                    + " replica. Keep it on a private network. A node alone, without controller.quorum.voters, takes any free"
-                    + " port if this is not set.");
+            "The address from which other brokers replicate the shards that this broker leads. Keep it on" + " a private network and never expose it to clients, because anyone who can connect could" + " impersonate a replica. If neither this key nor controller.quorum.voters is set, the node" + " uses a free port.");
     public static final ConfigKey<List<HostPort>> ADVERTISED_INTER_BROKER_LISTENER = key(
             "advertised.inter.broker.listener",
             listOf("host:port", true, HostPort::parse),
             "",
             "",
-            "Address that other brokers are told to connect to. Not set: that of inter.broker.listener.");
+            "The address that the node advertises to other brokers. If not set, inter.broker.listener is used.");
     public static final ConfigKey<HostPort> ADMIN_LISTENER = key(
             "admin.listener",
             ADDRESS,
             "127.0.0.1:9644",
             "",
-            "HTTP: the console at /, the [interface](../guides/http.md) at /v1, /metrics, /healthz, /readyz.");
+            "The address of the HTTP server, which serves the console at /, the [REST API](../guides/http.md) at" + " /v1, and /metrics, /healthz and /readyz.");
     public static final ConfigKey<List<String>> HTTP_HOST_NAMES = key(
             "http.host.names",
             listOf("a list of host names", true, name -> {
@@ -86,14 +84,13 @@ public final class NodeKeys {
             }),
             "",
             "",
-            "Names under which browsers reach admin.listener, besides localhost and the hosts of listeners and"
-                    + " advertised.listeners. Under others, which may be those of foreign sites, /v1 does not answer.");
+            "Additional host names that browsers use to reach admin.listener. The name localhost and the" + " hosts in listeners and advertised.listeners are always allowed. The /v1 API rejects" + " requests for any other name, because it could belong to a third-party site.");
     public static final ConfigKey<Integer> HTTP_MEMORY_PERCENT = key(
             "http.memory.percent",
             integer(1, 50),
             "10",
             "% of the heap",
-            "Memory for HTTP request bodies and unsent responses, but at least 32 MiB. One authenticated user may use half.");
+            "The memory limit for HTTP request bodies and unsent responses. The effective limit is at" + " least 32 MiB. One authenticated user may use half of it.");
 
     // ---- log
     public static final ConfigKey<List<String>> LOG_DIRS = key(
@@ -101,86 +98,84 @@ public final class NodeKeys {
             listOf("a list of directories", false, t -> t),
             "./braid-data",
             "",
-            "Directories of the shards' logs. braid start --data sets it.");
+            "The directories that store the logs of the shards. The --data option of braid start sets this key.");
     public static final ConfigKey<FlushMode> FLUSH = key(
             "flush",
             oneOf(FlushMode.class),
             "replicated",
             "",
-            "When a write is acknowledged. replicated: once it is in the page cache of the in-sync replicas; it survives a"
-                    + " killed process, and a power loss as long as one of them keeps power. group: after an fsync that"
-                    + " it shares with its neighbours; it survives a power loss.");
+            "Determines when a write is acknowledged. With `replicated`, a write is acknowledged once it" + " is in the page cache of the in-sync replicas. It survives a process crash, and it survives" + " a power failure if one of those replicas keeps power. With `group`, a write is acknowledged" + " after an fsync that it shares with concurrent writes, and it survives a power failure.");
     public static final ConfigKey<Integer> LOG_FLUSH_BYTES = key(
             "log.flush.bytes",
             integer(64 << 10, Integer.MAX_VALUE),
             "16777216",
             "bytes",
-            "Bytes of a shard after which a background fsync starts.");
+            "The number of bytes written to a shard that triggers a background fsync.");
     public static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MS = key(
                     "log.flush.interval.ms",
                     atMost(3_600_000L, 10L),
                     "5000",
                     "ms",
-                    "Longest time that a write waits for a background fsync.")
+                    "The maximum time that written data waits for a background fsync.")
             .atRunTime();
     public static final ConfigKey<Integer> LOG_SEGMENT_BYTES = key(
                     "log.segment.bytes",
                     atMost(1 << 30, MIB),
                     "134217728",
                     "bytes",
-                    "Largest segment of a shard's log.")
+                    "The maximum size of a segment in a shard's log.")
             .atRunTime();
     public static final ConfigKey<Integer> LOG_SEGMENT_INITIAL_BYTES = key(
             "log.segment.initial.bytes",
             integer(MIB, 1 << 30),
             "1048576",
             "bytes",
-            "First segment of a shard's log; each next one doubles, up to log.segment.bytes.");
+            "The size of the first segment in a shard's log. Each subsequent segment doubles in size, up" + " to log.segment.bytes.");
     public static final ConfigKey<Long> LOG_ROLL_MS = key(
                     "log.roll.ms",
                     whole(1, Long.MAX_VALUE),
                     "604800000",
                     "ms",
-                    "Age of the oldest record at which a segment is sealed.")
+                    "A segment is sealed when its oldest record reaches this age.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CHECKPOINT_BYTES = key(
             "log.checkpoint.bytes",
             whole(MIB, Long.MAX_VALUE),
             "33554432",
             "bytes",
-            "Bytes of a shard's log after which its tables are checkpointed: what a restart replays.");
+            "The number of bytes written to a shard's log between two checkpoints of its tables. This" + " bounds the data that a restart replays.");
     public static final ConfigKey<Long> LOG_MIN_FREE_BYTES = key(
             "log.min.free.bytes",
             whole(0, Long.MAX_VALUE),
             "67108864",
             "bytes",
-            "Free space below which a log directory becomes read-only: producers get an error, reads go on.");
+            "The minimum free space in a log directory. Below it, the directory becomes read-only:" + " producers receive an error, and reads continue.");
     public static final ConfigKey<Integer> RECOVERY_THREADS = key(
                     "num.recovery.threads.per.data.dir",
                     integer(1, 256),
                     "2",
                     "threads",
-                    "Shards of a directory that are recovered at once. What is set while the node runs has no effect.")
+                    "The number of shards per log directory that are recovered concurrently. Dynamic updates are" + " accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_ID_EXPIRATION_MS = key(
                     "producer.id.expiration.ms",
                     whole(1, Long.MAX_VALUE),
                     "86400000",
                     "ms",
-                    "Idle time after which the sequence of an idempotent producer is forgotten.")
+                    "The idle time after which the broker discards the sequence state of an idempotent producer.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_STATE_MAX_BYTES = key(
             "producer.state.max.bytes",
             whole(MIB, Long.MAX_VALUE),
             "67108864",
             "bytes",
-            "Memory of a shard for producers' sequences; beyond it the most idle are forgotten.");
+            "The memory limit for producer sequence state in each shard. Above the limit, the producers" + " that have been idle longest are evicted.");
     public static final ConfigKey<Long> RETENTION_CHECK_INTERVAL_MS = key(
             "log.retention.check.interval.ms",
             whole(1, Long.MAX_VALUE),
             "30000",
             "ms",
-            "Time between two looks for records to delete.");
+            "The interval at which the broker checks for records that are eligible for deletion.");
 
     // ---- network
     public static final ConfigKey<Integer> NUM_NETWORK_THREADS = key(
@@ -188,22 +183,21 @@ public final class NodeKeys {
                     integer(0, 256),
                     "0",
                     "threads",
-                    "Event loops of the client listeners; 0: one a core. What is set while the node runs has no effect.")
+                    "The number of event loops for the client listeners. The value 0 means one per core. Dynamic" + " updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS = key(
                     "max.connections",
                     integer(1, Integer.MAX_VALUE),
                     "100000",
                     "connections",
-                    "Client connections of the node; further ones are closed at once.")
+                    "The maximum number of client connections to this node. Further connections are closed immediately.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = key(
                     "max.connections.per.ip",
                     integer(0, Integer.MAX_VALUE),
                     "2147483647",
                     "connections",
-                    "Client connections from one address; further ones are closed at once. 0 allows only the addresses of"
-                            + " max.connections.per.ip.overrides.")
+                    "The maximum number of client connections from one IP address. Further connections are closed" + " immediately. The value 0 allows only the addresses in max.connections.per.ip.overrides.")
             .atRunTime();
     public static final ConfigKey<List<AddressLimit>> MAX_CONNECTIONS_PER_IP_OVERRIDES = key(
                     "max.connections.per.ip.overrides",
@@ -211,52 +205,50 @@ public final class NodeKeys {
                             Wire.STRING, "a list of host:connections, such as 10.0.0.7:100", AddressLimit::parseList),
                     "",
                     "",
-                    "Addresses and hosts that may have another number of connections than max.connections.per.ip. The names"
-                            + " of hosts are looked up when the key is set.")
+                    "Overrides of max.connections.per.ip for individual IP addresses or host names. Host names" + " are resolved when the key is set.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_USER = key(
                     "max.connections.per.user",
                     integer(0, Integer.MAX_VALUE),
                     "0",
                     "connections",
-                    "Client connections of one authenticated user; the node closes further ones after authentication. 0 means"
-                            + " 90 % of max.connections. ANONYMOUS has no such limit.")
+                    "The maximum number of client connections for one authenticated user. Further connections are" + " closed after authentication. The value 0 means 90% of max.connections. The limit does not" + " apply to ANONYMOUS.")
             .atRunTime();
     public static final ConfigKey<Long> CONNECTIONS_MAX_IDLE_MS = key(
             "connections.max.idle.ms",
             whole(-1, Long.MAX_VALUE),
             "600000",
             "ms",
-            "Silence after which a connection is closed; -1 never.");
+            "The time after which an idle connection is closed. The value -1 disables the timeout.");
     public static final ConfigKey<Integer> SOCKET_REQUEST_MAX_BYTES = key(
             "socket.request.max.bytes",
             integer(1024, Integer.MAX_VALUE),
             "104857600",
             "bytes",
-            "Largest request; a connection that sends a larger one is closed.");
+            "The maximum size of a request. A connection that sends a larger request is closed.");
     public static final ConfigKey<Integer> SOCKET_SEND_BUFFER_BYTES = key(
             "socket.send.buffer.bytes",
             integer(-1, Integer.MAX_VALUE),
             "-1",
             "bytes",
-            "SO_SNDBUF; -1 leaves it to the system.");
+            "The size of the socket send buffer (SO_SNDBUF). The value -1 uses the OS default.");
     public static final ConfigKey<Integer> SOCKET_RECEIVE_BUFFER_BYTES = key(
             "socket.receive.buffer.bytes",
             integer(-1, Integer.MAX_VALUE),
             "-1",
             "bytes",
-            "SO_RCVBUF; -1 leaves it to the system.");
+            "The size of the socket receive buffer (SO_RCVBUF). The value -1 uses the OS default.");
     public static final ConfigKey<Integer> SOCKET_LISTEN_BACKLOG = key(
             "socket.listen.backlog.size",
             integer(1, 65535),
             "1024",
             "connections",
-            "Connections that wait to be accepted.");
+            "The maximum number of connections that can wait to be accepted.");
     public static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = key(
             "queued.max.request.bytes",
             ConfigType.of(
                     ConfigType.Wire.LONG,
-                    "a whole number, at least " + MIB + ", or -1 for as much as there may be",
+                    "an integer of at least " + MIB + ", or -1 for the highest possible limit",
                     text -> {
                         long bytes = Long.parseLong(text);
                         ConfigType.require(bytes == -1 || bytes >= MIB);
@@ -264,35 +256,33 @@ public final class NodeKeys {
                     }),
             "268435456",
             "bytes",
-            "Requests in memory on all connections; beyond it connections are not read until some are answered. At"
-                    + " most a quarter of the direct memory, which is as large as the heap unless the JVM is told otherwise.");
+            "The maximum total size of the requests in memory, across all connections. Above the limit," + " the node stops reading from connections until some requests complete. The limit is capped" + " at a quarter of the direct memory, which by default is as large as the heap.");
     public static final ConfigKey<Long> CONNECTION_MAX_RESPONSE_BYTES = key(
             "connection.max.response.bytes",
             whole(64 << 10, Long.MAX_VALUE),
             "16777216",
             "bytes",
-            "Unsent answers of one connection; beyond it the connection is not read until they drain.");
+            "The maximum size of the unsent responses on one connection. Above the limit, the node stops" + " reading from the connection until they drain.");
 
     // ---- produce and fetch
     public static final ConfigKey<Integer> SHARD_THREADS =
-            key("shard.threads", integer(1, 256), "4", "threads", "Threads that own the shards and append.");
+            key("shard.threads", integer(1, 256), "4", "threads", "The number of threads that own the shards and append to their logs.");
     public static final ConfigKey<Integer> IO_THREADS = key(
                     "num.io.threads",
                     integer(1, 1024),
                     "8",
                     "threads",
-                    "Threads for requests that may have to wait for the disk.")
+                    "The number of threads for requests that may block on disk I/O.")
             .atRunTime();
     public static final ConfigKey<Integer> FETCH_MAX_BYTES =
-            key("fetch.max.bytes", integer(1024, Integer.MAX_VALUE), "57671680", "bytes", "Largest answer to a fetch.");
+            key("fetch.max.bytes", integer(1024, Integer.MAX_VALUE), "57671680", "bytes", "The maximum size of a fetch response.");
     public static final ConfigKey<Long> FETCH_INFLIGHT_MAX_BYTES = key(
             "fetch.inflight.max.bytes",
             whole(MIB, Long.MAX_VALUE),
             "268435456",
             "bytes",
-            "Records read for fetches and not yet sent, in memory; beyond it answers get small (64 KiB)."
-                    + " At most an eighth of the direct memory.");
-    /** Kafka's names of its selectors; the first is what it does when none is configured. */
+            "The memory limit for records that have been read for fetch requests but not yet sent. Above" + " the limit, responses shrink to 64 KiB. The limit is capped at an eighth of the direct" + " memory.");
+    /** Kafka's class name for the selector that it uses by default. */
     static final String LEADER_SELECTOR = "org.apache.kafka.common.replica.LeaderSelector";
 
     public static final ConfigKey<String> REPLICA_SELECTOR_CLASS = key(
@@ -300,20 +290,19 @@ public final class NodeKeys {
             oneOf(LEADER_SELECTOR, "org.apache.kafka.common.replica.RackAwareReplicaSelector"),
             LEADER_SELECTOR,
             "",
-            "Where consumers with a client.rack read. RackAwareReplicaSelector: from an in-sync replica whose broker.rack"
-                    + " is the same, if the leader's is not.");
+            "Selects the replica that serves consumers that set client.rack. With" + " RackAwareReplicaSelector, a consumer outside the leader's rack reads from an in-sync" + " replica whose broker.rack matches its own.");
     public static final ConfigKey<Integer> MAX_FETCH_SESSIONS = key(
             "max.incremental.fetch.session.cache.slots",
             integer(0, Integer.MAX_VALUE),
             "10000",
             "sessions",
-            "Incremental fetch sessions; further clients fetch without one.");
+            "The maximum number of incremental fetch sessions. Further clients fetch without a session.");
     public static final ConfigKey<Integer> MAX_REQUEST_PARTITIONS = key(
             "max.request.partition.size.limit",
             integer(1, Integer.MAX_VALUE),
             "2000",
             "partitions",
-            "Most partitions in one page of DescribeTopicPartitions.");
+            "The maximum number of partitions in one page of a DescribeTopicPartitions response.");
 
     public static final ConfigTable TABLE = KafkaKeys.refuse(ConfigTable.builder("node"))
             .ofListeners(SslKeys.all())
@@ -324,7 +313,7 @@ public final class NodeKeys {
             .section("Node", "", NODE_ID, PROCESS_ROLES, BROKER_RACK)
             .section(
                     "Listeners",
-                    "A host that is left out stands for all interfaces.",
+                    "Omit the host to bind to all interfaces.",
                     LISTENERS,
                     ADVERTISED_LISTENERS,
                     ListenerKeys.PROTOCOLS,
@@ -337,9 +326,7 @@ public final class NodeKeys {
                     HTTP_MEMORY_PERCENT)
             .section(
                     "Gateways",
-                    "With `listener.name.NAME.gateway=true` (the name in lower case) a listener is a [gateway](../concepts/routing.md): its clients need to reach"
-                            + " this node only. `listener.name.NAME.gateway.direct` names another listener: Braid's own clients try its addresses"
-                            + " once, and need the gateway no longer if all brokers can be reached there.",
+                    "Set `listener.name.NAME.gateway=true`, with the name in lower case, to make a listener a" + " [gateway](../concepts/routing.md). Its clients only need to reach this node. Set" + " `listener.name.NAME.gateway.direct` to the name of another listener to let Braid's own" + " clients try that listener's addresses once. If they can reach all brokers there, they stop" + " using the gateway.",
                     GatewayKeys.all())
             .section(
                     "Log",
@@ -371,7 +358,7 @@ public final class NodeKeys {
                     RewriteKeys.MERGE_SEGMENTS,
                     RewriteKeys.INTERVAL_MS)
             .section(
-                    "Topics and their defaults",
+                    "Topic defaults",
                     "",
                     TopicDefaultKeys.NUM_PARTITIONS,
                     TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR,
@@ -408,8 +395,7 @@ public final class NodeKeys {
                     CONNECTION_MAX_RESPONSE_BYTES)
             .section(
                     "Memory for requests and responses",
-                    "If a listener authenticates clients, one user gets at most three quarters of what the other users leave of each budget:"
-                            + " see [protocol](protocol.md#memory).",
+                    "If a listener authenticates clients, one user can use at most three quarters of the part of" + " each budget that other users leave free. See [protocol](protocol.md#memory).",
                     MemoryKeys.all())
             .section(
                     "Produce and fetch",
@@ -483,25 +469,23 @@ public final class NodeKeys {
                     QuorumKeys.RAFT_TLS_AUTHORITY)
             .section(
                     "TLS for clients",
-                    "For listeners whose protocol is `SSL` or `SASL_SSL`. `listener.name.NAME.KEY` (the name in lower case) sets a key for"
-                            + " one listener alone. Files are taken again when they change. How to make them: [security](../guides/security.md).",
+                    "These keys apply to listeners that use `SSL` or `SASL_SSL`. To set a key for one listener" + " only, use `listener.name.NAME.KEY`, with the name in lower case. The node reloads the files" + " when they change. See [security](../guides/security.md) for how to create them.",
                     SslKeys.all())
             .section(
-                    "Logins of clients",
-                    "For listeners whose protocol is `SASL_SSL` or `SASL_PLAINTEXT`; `listener.name.NAME.KEY` as above, and"
-                            + " `listener.name.NAME.MECHANISM.KEY` for one mechanism of one listener.",
+                    "SASL authentication",
+                    "These keys apply to listeners that use `SASL_SSL` or `SASL_PLAINTEXT`. Use" + " `listener.name.NAME.KEY` to set a key for one listener, and" + " `listener.name.NAME.MECHANISM.KEY` to set it for one mechanism of that listener.",
                     SaslKeys.all())
             .section(
-                    "TLS among nodes",
+                    "TLS between nodes",
                     "",
                     TlsKeys.KEY,
                     TlsKeys.CERTIFICATE,
                     TlsKeys.AUTHORITY,
                     KafkaKeys.INTER_BROKER_SECURITY)
             .section("Access control", "", AccessKeys.AUTHORIZER, AccessKeys.SUPER_USERS, AccessKeys.ALLOW_WITHOUT_ACL)
-            .section("Only one value allowed", "", KafkaKeys.REMOTE_STORAGE)
+            .section("Keys with a fixed value", "", KafkaKeys.REMOTE_STORAGE)
             .section(
-                    "Defaults of topics' keys without effect",
+                    "Topic defaults that have no effect",
                     "",
                     TopicDefaultKeys.UNCLEAN_LEADER_ELECTION,
                     TopicDefaultKeys.COMPRESSION_GZIP_LEVEL,
@@ -515,10 +499,8 @@ public final class NodeKeys {
                     TopicDefaultKeys.LOG_LOCAL_RETENTION_MS,
                     TopicDefaultKeys.LOG_LOCAL_RETENTION_BYTES)
             .section(
-                    "Kafka's keys without effect",
-                    "They are taken so that files and tools for Kafka's brokers work; a node that is given one says so when it"
-                            + " starts. Those of Kafka that a cluster would not be what its file says without, such as"
-                            + " `create.topic.policy.class.name`, are refused.",
+                    "Kafka keys that have no effect",
+                    "These keys are accepted so that configuration files and tools written for Kafka work. The" + " node logs any that are set when it starts. Kafka keys that cannot be ignored safely, such" + " as `create.topic.policy.class.name`, are rejected.",
                     Stream.of(KafkaKeys.UNUSED, SslKeys.UNUSED, SaslKeys.UNUSED)
                             .flatMap(List::stream)
                             .toList())

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Finds Kafka's settings that ask for TLS or SASL between nodes and are not met. Braid's peer listeners use mutual TLS with
- * {@code cluster.tls.*} instead; they are also safe on the loopback interface. Stateless.
+ * Finds Kafka settings that require TLS or SASL between nodes and are not satisfied. Braid's peer listeners use mutual
+ * TLS with {@code cluster.tls.*} instead; they are also safe on the loopback interface. Stateless.
  */
 final class PeerSecurity {
     private static final String INTER_BROKER_LISTENER_NAME = "inter.broker.listener.name";
@@ -20,7 +20,7 @@ final class PeerSecurity {
                 .toUpperCase(Locale.ROOT);
     }
 
-    /** Returns a problem for each setting that asks for more security than the peer listeners have. */
+    /** Returns a problem for each setting that requires more security than the peer listeners have. */
     static List<ConfigProblem> unmet(RawSettings node) {
         List<ConfigProblem> problems = new ArrayList<>();
         if (!node.get(TlsKeys.KEY).isEmpty()) {
@@ -46,9 +46,7 @@ final class PeerSecurity {
             problems.add(new ConfigProblem(
                     key,
                     names,
-                    "asks for TLS or SASL between nodes, but " + peers.name()
-                            + " has neither: set cluster.tls.key.file,"
-                            + " cluster.tls.certificate.file and cluster.tls.authority.file"));
+                    "requires TLS or SASL between nodes, but " + peers.name() + " has neither; set cluster.tls.key.file, cluster.tls.certificate.file and" + " cluster.tls.authority.file"));
         }
     }
 }

@@ -8,82 +8,78 @@ import static io.braid.broker.config.ConfigType.text;
 
 import java.util.List;
 
-/** The keys of a node that the controllers read, and a broker for its session with them. */
+/** The node keys for the controllers and for a broker's session with them. */
 public final class QuorumKeys {
     public static final ConfigKey<List<QuorumVoter>> VOTERS = key(
             "controller.quorum.voters",
             listOf("a list of id@host:port or id@host:port:raft-port", true, QuorumVoter::parse),
             "",
             "",
-            "All controllers: node id, controller.listener and, unless it is the next port, the port of raft.listener."
-                    + " Not set: this node alone.");
+            "The controllers of the cluster. Each entry has the node id, the address of its" + " controller.listener, and optionally the port of its raft.listener, which defaults to the" + " controller port plus one. If not set, this node is the only controller.");
     public static final ConfigKey<String> METADATA_LOG_DIR =
-            key("metadata.log.dir", text(), "", "", "Directory of the metadata log. Not set: the first of log.dirs.");
+            key("metadata.log.dir", text(), "", "", "The directory of the metadata log. If not set, the first directory in log.dirs is used.");
     public static final ConfigKey<Integer> ELECTION_TIMEOUT_MS = key(
             "controller.quorum.election.timeout.ms",
             integer(50, 600_000),
             "1500",
             "ms",
-            "Least silence of the leading controller after which another is elected; the longest is twice that.");
+            "The minimum time without a message from the active controller before an election starts. The" + " maximum is twice this value.");
     public static final ConfigKey<Integer> REQUEST_TIMEOUT_MS = key(
             "controller.quorum.request.timeout.ms",
             integer(100, 600_000),
             "10000",
             "ms",
-            "How long a change of metadata may take.");
+            "The maximum time to wait for a metadata change to complete.");
     public static final ConfigKey<Integer> BROKER_HEARTBEAT_INTERVAL_MS = key(
             "broker.heartbeat.interval.ms",
             integer(10, 600_000),
             "500",
             "ms",
-            "Time between a broker's heartbeats to the controllers.");
+            "The interval at which a broker sends heartbeats to the controllers.");
     public static final ConfigKey<Integer> BROKER_SESSION_TIMEOUT_MS = key(
             "broker.session.timeout.ms",
             integer(100, 600_000),
             "3000",
             "ms",
-            "Silence after which a broker is fenced and its shards are led by others.");
+            "The time without a heartbeat after which a broker is fenced and leadership of its shards" + " moves to other brokers.");
     public static final ConfigKey<Integer> SHARDS_PER_POOL = key(
             "shards.per.pool",
             integer(0, 10_000),
             "0",
             "shards",
-            "Shards that a pool gets when its first topic is made; 0: 16 on one broker, 60 on several.");
+            "The number of shards in a pool, which is fixed when the pool's first topic is created. The" + " value 0 means 16 with one broker and 60 with several brokers.");
     public static final ConfigKey<Integer> MIN_BROKERS_FOR_POOL = key(
             "min.brokers.for.pool",
             integer(1, 10_000),
             "1",
             "brokers",
-            "Running brokers that a pool with more than one replica waits for; a topic that needs it is refused until"
-                    + " then.");
+            "The number of running brokers required to create a pool with more than one replica. Until" + " then, requests to create a topic in that pool are rejected.");
     public static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE = key(
             "auto.leader.rebalance.enable",
             bool(),
             "true",
             "",
-            "Whether a shard is given back to its preferred leader once that is in sync again.");
+            "Whether leadership of a shard returns to its preferred leader once that replica is in sync again.");
     public static final ConfigKey<Integer> LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS = key(
             "leader.imbalance.check.interval.seconds",
             integer(1, 86_400),
             "10",
             "s",
-            "How long the preferred leader of a shard has been in sync before it gets the shard back.");
+            "The time for which the preferred leader of a shard must be in sync before leadership returns" + " to it.");
     public static final ConfigKey<String> RAFT_TLS_KEY = key(
             "raft.tls.key.file",
             text(),
             "",
             "",
-            "Private key of this controller, PKCS#8 in PEM without a password. With it, and the two files below,"
-                    + " raft.listener speaks TLS and wants a certificate of the other side.");
+            "The file with this controller's private key, in unencrypted PKCS #8 PEM format. If this key" + " and the next two are set, raft.listener uses mutual TLS.");
     public static final ConfigKey<String> RAFT_TLS_CERTIFICATE =
-            key("raft.tls.certificate.file", text(), "", "", "Certificate chain of this controller, PEM.");
+            key("raft.tls.certificate.file", text(), "", "", "The PEM file with this controller's certificate chain.");
     public static final ConfigKey<String> RAFT_TLS_AUTHORITY = key(
             "raft.tls.authority.file",
             text(),
             "",
             "",
-            "Certificates that sign those of the controllers, PEM. Whoever has one of theirs may write metadata: use an"
-                    + " authority for nothing else.");
+            "The PEM file with the CA certificates that sign the controllers' certificates. Anyone with a" + " certificate from these CAs can write metadata, so use a dedicated CA.");
 
     private QuorumKeys() {}
 }

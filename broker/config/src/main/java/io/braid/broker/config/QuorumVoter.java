@@ -5,30 +5,30 @@ import java.util.Objects;
 /**
  * One controller of the metadata quorum. Immutable.
  *
- * @param id its node id
- * @param controllerPort where brokers reach it
- * @param raftPort where the other controllers reach it
+ * @param id the node id
+ * @param controllerPort the port that brokers connect to
+ * @param raftPort the port that other controllers connect to
  */
 public record QuorumVoter(int id, String host, int controllerPort, int raftPort) {
 
     public QuorumVoter {
         Objects.requireNonNull(host);
         if (id < 0) {
-            throw new IllegalArgumentException("negative node id");
+            throw new IllegalArgumentException("the node id must not be negative");
         }
     }
 
     /**
-     * Reads {@code id@host:port} or {@code id@host:port:raft-port}; the Raft port is by default the one after the
-     * controller's.
+     * Parses {@code id@host:port} or {@code id@host:port:raft-port}. The Raft port defaults to the controller port plus
+     * one.
      *
-     * @throws RefusedValueException when a port is none that can be connected to
-     * @throws IllegalArgumentException when it is neither
+     * @throws RefusedValueException if the host or a port cannot be connected to
+     * @throws IllegalArgumentException if the value is malformed
      */
     public static QuorumVoter parse(String text) {
         int at = text.indexOf('@');
         if (at <= 0) {
-            throw new IllegalArgumentException("no id@ in " + text);
+            throw new IllegalArgumentException("missing id@ in " + text);
         }
         int id = Integer.parseInt(text.substring(0, at));
         String rest = text.substring(at + 1);
@@ -41,10 +41,10 @@ public record QuorumVoter(int id, String host, int controllerPort, int raftPort)
         }
         if (raftPort > 65535) {
             throw new RefusedValueException(
-                    "there is no port after " + controller.port() + " for Raft: add another, as in " + text + ":9094");
+                    "the default Raft port, " + controller.port() + " + 1, is out of range; specify one, as in " + text + ":9094");
         }
         if (controller.isWildcard()) {
-            throw new RefusedValueException("nobody can connect to " + controller + ": name a host");
+            throw new RefusedValueException("nodes cannot connect to the wildcard address " + controller + "; specify a host");
         }
         return new QuorumVoter(id, controller.host(), controller.port(), raftPort);
     }

@@ -1,6 +1,6 @@
 package io.braid.broker.config;
 
-/** A value that is written as it should be and cannot be all the same. The message says why, to people. */
+/** Indicates a value that is well-formed but invalid. The message is shown to the user. */
 public final class RefusedValueException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 package io.braid.broker.config;
 
-/** What a node does; {@code process.roles} lists one or both. */
+/** A role of a node. {@code process.roles} lists one or both. */
 public enum Role {
     BROKER,
     CONTROLLER

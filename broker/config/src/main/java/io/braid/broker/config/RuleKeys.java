@@ -3,47 +3,43 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.whole;
 
-/** The keys of a rule for topics whose names begin alike: those of a topic, and how such topics come and go. */
+/** The keys of a prefix rule: all topic keys, plus the keys that control topic creation and deletion. */
 public final class RuleKeys {
-    /** Whether a client's first look at a topic creates it. */
     public static final ConfigKey<Boolean> AUTO_CREATE = key(
                     "auto.create.topics.enable",
                     TopicDefaultKeys.AUTO_CREATE_TOPICS.type(),
                     "",
                     "",
-                    "Whether asking for a topic that does not exist creates it, for clients that want this.")
+                    "Whether a request for a topic that does not exist creates it, if the client allows automatic" + " creation.")
             .defaultFrom(TopicDefaultKeys.AUTO_CREATE_TOPICS);
 
-    /** Partitions of a topic whose creator does not say. */
     public static final ConfigKey<Integer> PARTITIONS = key(
                     "num.partitions",
                     TopicDefaultKeys.NUM_PARTITIONS.type(),
                     "",
                     "partitions",
-                    "Partitions of a topic that is created without a number.")
+                    "The number of partitions for a topic that is created without a partition count.")
             .defaultFrom(TopicDefaultKeys.NUM_PARTITIONS);
 
-    /** Replicas of a topic whose creator does not say. */
     public static final ConfigKey<Integer> REPLICAS = key(
                     "default.replication.factor",
                     TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.type(),
                     "",
                     "replicas",
-                    "Replicas of a topic that is created without a number.")
+                    "The replication factor for a topic that is created without one.")
             .defaultFrom(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR);
 
-    /** Whether empty topics are deleted, and when. */
     public static final ConfigKey<Long> EMPTY_RETENTION_MS = key(
             "empty.topic.retention.ms",
             whole(-1, Long.MAX_VALUE),
             "-1",
             "ms",
-            "How long a topic without records stays; -1 keeps it.");
+            "The time after which a topic without records is deleted. The value -1 keeps empty topics.");
 
     static final ConfigTable OWN = ConfigTable.builder("rule")
             .section(
-                    "Topics that come and go",
-                    "A rule takes these keys and all of a topic. Its name is a prefix with a star: `devices.*`.",
+                    "Topic creation and deletion",
+                    "A rule accepts these keys and all topic keys. Its name is a prefix followed by an asterisk," + " such as `devices.*`.",
                     AUTO_CREATE,
                     PARTITIONS,
                     REPLICAS,

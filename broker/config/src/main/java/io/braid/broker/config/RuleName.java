@@ -4,31 +4,36 @@ import io.braid.image.PrefixRules;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** How requests for configs name a rule: as a topic whose name ends in a star, which no topic's does. Stateless. */
+/**
+ * The names of prefix rules in config requests. A rule is addressed as a topic whose name ends in an asterisk, which is
+ * illegal in real topic names. Stateless.
+ */
 public final class RuleName {
     private static final String STAR = "*";
     private static final String COLON = ":";
 
     private RuleName() {}
 
-    /** The prefix that a resource stands for; empty if it is no rule. */
+    /** Returns the prefix that a resource names, or empty if the resource is not a rule. */
     public static Optional<String> prefix(ConfigResource resource) {
         return resource.type() == ConfigResource.Type.TOPIC && resource.name().endsWith(STAR)
                 ? Optional.of(resource.name().substring(0, resource.name().length() - 1))
                 : Optional.empty();
     }
 
-    /** The name of the rule for a prefix: {@code devices.*}. */
+    /** Returns the name of the rule for a prefix, such as {@code devices.*}. */
     public static String of(String prefix) {
         return prefix + STAR;
     }
 
-    /** How a topic's settings name one that a rule gives: {@code devices.*:retention.ms}. */
+    /**
+     * Returns the synonym name for a value that a topic inherits from a rule, such as {@code devices.*:retention.ms}.
+     */
     static String of(PrefixRules.Rule rule, ConfigKey<?> key) {
         return of(rule.prefix()) + COLON + key.name();
     }
 
-    /** Whether a value's synonym of this name is what a rule says, not a broker. */
+    /** Returns whether a synonym with this name comes from a rule rather than from a broker. */
     public static boolean isOfRule(String synonym) {
         return synonym.contains(STAR + COLON);
     }

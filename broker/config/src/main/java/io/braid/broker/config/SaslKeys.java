@@ -13,9 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Kafka's keys for logins by SASL. Each may be given for one listener alone, and there for one mechanism, see {@link ListenerConfig}.
- */
+/** Kafka's keys for SASL authentication. Each can be set per listener and per mechanism. See {@link ListenerConfig}. */
 public final class SaslKeys {
     private static final Set<String> KNOWN = Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
 
@@ -27,119 +25,116 @@ public final class SaslKeys {
             }),
             "SCRAM-SHA-256,SCRAM-SHA-512",
             "",
-            "How clients may log in.");
+            "The SASL mechanisms that clients can use to authenticate.");
     public static final ConfigKey<String> INITIAL_USERS = key(
             "sasl.initial.users.file",
             text(),
             "",
             "",
-            "Users that the cluster gets while it has none, a line for each: admin=SCRAM-SHA-256=[password=...]. bin/braid secure"
-                    + " writes one.");
+            "A file of users that are created if the cluster has no users yet. Each line defines one" + " user, such as admin=SCRAM-SHA-256=[password=...]. The command bin/braid secure generates" + " this file.");
     public static final ConfigKey<String> JAAS = key(
             "sasl.jaas.config",
             secret(),
             "",
             "",
-            "For PLAIN, where user_NAME=\"PASSWORD\" adds a user to those of the cluster, and for GSSAPI, where it names the node's"
-                    + " keytab. Only as listener.name.NAME.plain.sasl.jaas.config or ...gssapi.sasl.jaas.config.");
+            "The JAAS login module of a mechanism. For PLAIN, each user_NAME=\"PASSWORD\" option defines" + " a user in addition to the cluster's users. For GSSAPI, it specifies the node's keytab. Set" + " it only as listener.name.NAME.plain.sasl.jaas.config or" + " listener.name.NAME.gssapi.sasl.jaas.config.");
     public static final ConfigKey<Integer> MAX_RECEIVE_SIZE = key(
             "sasl.server.max.receive.size",
             integer(1024, 1 << 20),
             "65536",
             "bytes",
-            "Largest request of a client that has not logged in.");
+            "The maximum size of a request from a client that has not authenticated yet.");
     public static final ConfigKey<Long> MAX_REAUTH_MS = key(
             "connections.max.reauth.ms",
             whole(0, Long.MAX_VALUE),
             "0",
             "ms",
-            "Time after which a client has to log in again on its connection; 0 for never, unless its token expires.");
+            "The time after which a client must re-authenticate on its connection. With the value 0, a" + " client must re-authenticate only when its token expires.");
     public static final ConfigKey<Integer> FAILURE_DELAY_MS = key(
             "connection.failed.authentication.delay.ms",
             integer(0, 10_000),
             "100",
             "ms",
-            "How long the first failure of a user at an address is not answered. It doubles with each further one, up to 5 s.");
+            "The delay before the response to the first failed authentication of a user from an address." + " The delay doubles with each further failure, up to 5 seconds.");
     public static final ConfigKey<String> JWKS_URL = key(
             "sasl.oauthbearer.jwks.endpoint.url",
             text(),
             "",
             "",
-            "Keys that sign tokens, as a JSON Web Key Set: https://... or file:///...");
+            "The https:// or file:// URL of the JSON Web Key Set with the keys that sign tokens.");
     public static final ConfigKey<List<String>> AUDIENCE = key(
             "sasl.oauthbearer.expected.audience",
             ConfigType.setOf("a list", text -> text),
             "",
             "",
-            "A token must be meant for one of these (claim aud).");
+            "The accepted audiences. The aud claim of a token must contain one of them.");
     public static final ConfigKey<String> ISSUER =
-            key("sasl.oauthbearer.expected.issuer", text(), "", "", "Who must have made a token (claim iss).");
+            key("sasl.oauthbearer.expected.issuer", text(), "", "", "The issuer that the iss claim of a token must match.");
     public static final ConfigKey<String> SUBJECT_CLAIM = key(
-            "sasl.oauthbearer.sub.claim.name", text(), "sub", "", "The claim of a token that becomes the user's name.");
+            "sasl.oauthbearer.sub.claim.name", text(), "sub", "", "The token claim that provides the user name.");
     public static final ConfigKey<String> SCOPE_CLAIM =
-            key("sasl.oauthbearer.scope.claim.name", text(), "scope", "", "The claim of a token that holds its scope.");
+            key("sasl.oauthbearer.scope.claim.name", text(), "scope", "", "The token claim that provides the scope.");
     public static final ConfigKey<Integer> CLOCK_SKEW_SECONDS = key(
             "sasl.oauthbearer.clock.skew.seconds",
             integer(0, 86_400),
             "30",
             "s",
-            "How much the clock of those who make tokens may differ.");
+            "The allowed difference between the clocks of the token issuer and this node.");
     public static final ConfigKey<Long> JWKS_REFRESH_MS = key(
             "sasl.oauthbearer.jwks.endpoint.refresh.ms",
             whole(1, Long.MAX_VALUE),
             "3600000",
             "ms",
-            "Time between two looks for new keys at an address.");
+            "The interval at which the node refreshes the keys from the JWKS endpoint.");
     public static final ConfigKey<Long> JWKS_RETRY_MS = key(
             "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms",
             whole(1, Long.MAX_VALUE),
             "100",
             "ms",
-            "First pause after keys could not be had.");
+            "The initial backoff after a failed attempt to retrieve the keys from the JWKS endpoint.");
     public static final ConfigKey<Long> JWKS_RETRY_MAX_MS = key(
             "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
             whole(1, Long.MAX_VALUE),
             "10000",
             "ms",
-            "Longest such pause.");
+            "The maximum backoff between attempts to retrieve the keys from the JWKS endpoint.");
 
     public static final ConfigKey<String> KERBEROS_SERVICE = key(
             "sasl.kerberos.service.name",
             text(),
             "",
             "",
-            "First part of the principal that the node has in Kerberos, as clients give it too: kafka for kafka/host@REALM.");
+            "The first component of the node's Kerberos principal, such as kafka for kafka/host@REALM." + " Clients must use the same service name.");
     public static final ConfigKey<List<String>> KERBEROS_USERS = key(
             "sasl.kerberos.principal.to.local.rules",
             ConfigType.setOf("a list", text -> text),
             "DEFAULT",
             "",
-            "Make users of Kerberos principals, as auth_to_local in krb5.conf does. DEFAULT: alice@REALM is alice where REALM is that of"
-                    + " the machine.");
+            "The rules that map Kerberos principals to user names, like auth_to_local in krb5.conf." + " DEFAULT maps alice@REALM to alice if REALM is the machine's default realm.");
     public static final ConfigKey<String> KINIT = key(
             "sasl.kerberos.kinit.cmd",
             text(),
             "/usr/bin/kinit",
             "",
-            "Renews the node's ticket where it has one from a cache, not from a keytab.");
+            "The command that renews the node's ticket if the ticket comes from a ticket cache rather" + " than a keytab.");
     public static final ConfigKey<Double> KERBEROS_RENEW_FACTOR = key(
             "sasl.kerberos.ticket.renew.window.factor",
             decimal(0, 1),
             "0.8",
             "",
-            "After which part of its life the node's ticket is renewed.");
+            "The fraction of its lifetime after which the node's ticket is renewed.");
     public static final ConfigKey<Double> KERBEROS_RENEW_JITTER =
-            key("sasl.kerberos.ticket.renew.jitter", decimal(0, 1), "0.05", "", "How much that is varied at random.");
+            key("sasl.kerberos.ticket.renew.jitter", decimal(0, 1), "0.05", "", "The random jitter that is added to the ticket renewal time.");
     public static final ConfigKey<Long> KERBEROS_MIN_RENEW_MS = key(
             "sasl.kerberos.min.time.before.relogin",
             whole(0, Long.MAX_VALUE),
             "60000",
             "ms",
-            "Shortest time between two renewals.");
+            "The minimum time between two ticket renewals.");
 
-    private static final String OF_CLIENTS = "It is for those who log in; nodes know each other by certificates.";
+    private static final String OF_CLIENTS = "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";
 
-    /** Taken without an effect. */
+    /** Keys that are accepted but have no effect. */
     static final List<ConfigKey<?>> UNUSED = unused();
 
     private SaslKeys() {}
@@ -196,7 +191,7 @@ public final class SaslKeys {
                         "",
                         "",
                         "")
-                .ignored("Tokens are always checked by that class, passwords by Braid's own."));
+                .ignored("Tokens are always validated by Kafka's OAuthBearerValidatorCallbackHandler, and passwords by" + " Braid's own handlers."));
         return List.copyOf(keys);
     }
 }

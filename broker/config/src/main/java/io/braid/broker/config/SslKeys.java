@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** Kafka's keys for TLS on the listeners for clients. Each may be given for one listener alone, see {@link ListenerConfig}. */
+/** Kafka's keys for TLS on client listeners. Each can be set per listener. See {@link ListenerConfig}. */
 public final class SslKeys {
     private static final ConfigType<String> STORE = ConfigType.of(Wire.STRING, "one of JKS, PKCS12, PEM", text -> {
         String type = text.toUpperCase(Locale.ROOT);
@@ -24,65 +24,64 @@ public final class SslKeys {
             text(),
             "",
             "",
-            "File with the private key and the certificate chain that clients see.");
+            "The key store file with the private key and the certificate chain that the node presents to" + " clients.");
     public static final ConfigKey<String> KEYSTORE_TYPE = key(
             "ssl.keystore.type",
             STORE,
             "JKS",
             "",
-            "What ssl.keystore.location is. A PEM file has the private key and its certificate chain.");
+            "The format of the key store. A PEM file contains the private key and its certificate chain.");
     public static final ConfigKey<String> KEYSTORE_PASSWORD =
-            key("ssl.keystore.password", secret(), "", "", "Password of ssl.keystore.location; none for PEM.");
+            key("ssl.keystore.password", secret(), "", "", "The password of the key store file. PEM files have no store password.");
     public static final ConfigKey<String> KEY_PASSWORD = key(
             "ssl.key.password",
             secret(),
             "",
             "",
-            "Password of the private key, if it has one of its own. An encrypted PEM key needs it.");
+            "The password of the private key, if it has a separate one. It is required for an encrypted" + " PEM key.");
     public static final ConfigKey<String> KEYSTORE_KEY = key(
             "ssl.keystore.key",
             secret(),
             "",
             "",
-            "The private key itself, in PEM, instead of ssl.keystore.location and with ssl.keystore.type=PEM.");
+            "The private key in PEM format, as an alternative to ssl.keystore.location. It requires" + " ssl.keystore.type=PEM.");
     public static final ConfigKey<String> KEYSTORE_CHAIN =
-            key("ssl.keystore.certificate.chain", secret(), "", "", "The certificate chain of ssl.keystore.key, PEM.");
+            key("ssl.keystore.certificate.chain", secret(), "", "", "The certificate chain for ssl.keystore.key, in PEM format.");
     public static final ConfigKey<String> TRUSTSTORE_LOCATION = key(
             "ssl.truststore.location",
             text(),
             "",
             "",
-            "File with the certificates that sign those of clients. Not set: those that the JVM trusts.");
+            "The trust store file with the CA certificates that sign client certificates. If not set, the" + " JVM's trusted certificates are used.");
     public static final ConfigKey<String> TRUSTSTORE_TYPE =
-            key("ssl.truststore.type", STORE, "JKS", "", "What ssl.truststore.location is.");
+            key("ssl.truststore.type", STORE, "JKS", "", "The format of the trust store.");
     public static final ConfigKey<String> TRUSTSTORE_PASSWORD = key(
             "ssl.truststore.password",
             secret(),
             "",
             "",
-            "Password of ssl.truststore.location; without it the file is read but not checked.");
+            "The password of the trust store file. If not set, the file is read without an integrity check.");
     public static final ConfigKey<String> TRUSTSTORE_CERTIFICATES = key(
             "ssl.truststore.certificates",
             secret(),
             "",
             "",
-            "These certificates themselves, PEM, instead of ssl.truststore.location and with ssl.truststore.type=PEM.");
+            "The trusted certificates in PEM format, as an alternative to ssl.truststore.location. They" + " require ssl.truststore.type=PEM.");
     public static final ConfigKey<String> CLIENT_AUTH = key(
             "ssl.client.auth",
             oneOf("none", "requested", "required"),
             "none",
             "",
-            "Whether clients show a certificate. On a listener without SASL it says who they are.");
+            "Controls whether clients present a certificate. On a listener without SASL, the certificate" + " determines the client's principal.");
     public static final ConfigKey<SslPrincipalMapper> PRINCIPAL_RULES = key(
             "ssl.principal.mapping.rules",
             ConfigType.of(
                     Wire.STRING,
-                    "a list of DEFAULT or RULE:pattern/replacement/[LU], separated by commas",
+                    "a comma-separated list of DEFAULT or RULE:pattern/replacement/[LU]",
                     SslPrincipalMapper::fromRules),
             "DEFAULT",
             "",
-            "Make a user's name of that in the certificate; the first that matches. DEFAULT takes it whole:"
-                    + " CN=alice,O=example.");
+            "The rules that map the distinguished name in a client certificate to a user name. The first" + " matching rule applies. DEFAULT uses the full name, such as CN=alice,O=example.");
     public static final ConfigKey<List<String>> PROTOCOLS = key(
             "ssl.enabled.protocols",
             ConfigType.listOf("a list of TLSv1.3, TLSv1.2 and older versions", false, text -> {
@@ -91,31 +90,31 @@ public final class SslKeys {
             }),
             "TLSv1.2,TLSv1.3",
             "",
-            "Versions that clients may use. Those that the JVM disables are logged and not offered.");
+            "The TLS versions that clients can use. Versions that the JVM disables are logged and not offered.");
     public static final ConfigKey<List<String>> CIPHERS = key(
             "ssl.cipher.suites",
-            ConfigType.listOf("a list of the JDK's names, such as TLS_AES_128_GCM_SHA256", true, text -> text),
+            ConfigType.listOf("a list of JDK cipher suite names, such as TLS_AES_128_GCM_SHA256", true, text -> text),
             "",
             "",
-            "The only cipher suites that clients may use. Not set: the JVM's defaults.");
+            "The cipher suites that clients can use. If not set, the JVM's defaults apply.");
     public static final ConfigKey<String> PROVIDER = key(
             "ssl.provider",
             text(),
             "",
             "",
-            "BoringSSL, or a provider of the JVM such as SunJSSE. Not set: [chosen by the other settings](../guides/security.md#tls-for-clients).");
+            "The TLS implementation: BoringSSL, or a JVM provider such as SunJSSE. If not set, it is" + " [chosen based on the other settings](../guides/security.md#tls-for-clients).");
     public static final ConfigKey<String> KEYMANAGER_ALGORITHM = key(
-            "ssl.keymanager.algorithm", text(), "SunX509", "", "How the JVM chooses one of several keys in a store.");
+            "ssl.keymanager.algorithm", text(), "SunX509", "", "The algorithm with which the JVM selects a key from the key store.");
     public static final ConfigKey<String> TRUSTMANAGER_ALGORITHM =
-            key("ssl.trustmanager.algorithm", text(), "PKIX", "", "How the JVM checks certificates.");
+            key("ssl.trustmanager.algorithm", text(), "PKIX", "", "The algorithm with which the JVM validates certificates.");
 
-    private static final String OF_CLIENTS = "It is for those who connect.";
+    private static final String OF_CLIENTS = "This key applies to the client side of a connection.";
     private static final String RENEWED =
-            "A file is taken again when it changes, whatever names are in the new certificate.";
+            "A changed file is reloaded regardless of the names in the new certificate.";
 
-    /** Taken without an effect. */
+    /** Keys that are accepted but have no effect. */
     static final List<ConfigKey<?>> UNUSED = List.of(
-            unused("ssl.protocol", text(), "TLSv1.3", "See ssl.enabled.protocols."),
+            unused("ssl.protocol", text(), "TLSv1.3", "Use ssl.enabled.protocols instead."),
             unused("ssl.endpoint.identification.algorithm", text(), "https", OF_CLIENTS),
             unused(
                     "ssl.secure.random.implementation",

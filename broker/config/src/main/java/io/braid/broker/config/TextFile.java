@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads text files that people write, as their editors save them: in UTF-8, or in what a byte order mark says. Stateless; blocks. */
+/**
+ * Reads user-edited text files, in UTF-8 or in the encoding that a byte order mark indicates. Stateless and blocking.
+ */
 public final class TextFile {
     static final int MAX_BYTES = 16 << 20;
 
@@ -22,9 +24,9 @@ public final class TextFile {
     private TextFile() {}
 
     /**
-     * The text without its byte order mark.
+     * Returns the contents without the byte order mark.
      *
-     * @throws IOException with one line that names the file and what is wrong with it
+     * @throws IOException with a one-line message that names the file and the problem
      */
     public static String read(Path file) throws IOException {
         byte[] bytes;
@@ -34,7 +36,7 @@ public final class TextFile {
             throw new IOException("cannot read " + file + ": " + reason(e), e);
         }
         if (bytes.length > MAX_BYTES) {
-            throw new IOException("cannot read " + file + ": larger than " + MAX_BYTES + " bytes");
+            throw new IOException("cannot read " + file + ": the file is larger than " + MAX_BYTES + " bytes");
         }
         Charset charset = charset(bytes);
         CharsetDecoder decoder = charset.newDecoder();
@@ -44,7 +46,7 @@ public final class TextFile {
         if (result.isError()) {
             long line = 1 + text.chars().filter(c -> c == '\n').count();
             throw new IOException(
-                    "cannot read " + file + ": line " + line + " is not " + charset + "; save it as UTF-8");
+                    "cannot read " + file + ": line " + line + " is not valid " + charset + "; save the file as UTF-8");
         }
         return text.length() > 0 && text.charAt(0) == BYTE_ORDER_MARK
                 ? text.subSequence(1, text.length()).toString()

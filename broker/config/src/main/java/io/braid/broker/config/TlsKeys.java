@@ -8,29 +8,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The keys for certificates among the nodes of a cluster. */
+/** The keys for mutual TLS between the nodes of a cluster. */
 public final class TlsKeys {
     public static final ConfigKey<String> KEY = key(
             "cluster.tls.key.file",
             text(),
             "",
             "",
-            "Private key of this node, PKCS#8 in PEM without a password. With it, and the two files below, controller.listener"
-                    + " and inter.broker.listener speak TLS, want a certificate of the other side, and are connected to in that"
-                    + " way. All nodes of a cluster have it or none.");
+            "The file with this node's private key, in unencrypted PKCS #8 PEM format. If this key and" + " the next two are set, controller.listener and inter.broker.listener use mutual TLS, and so" + " do this node's connections to other nodes. Set it on all nodes of a cluster or on none.");
     public static final ConfigKey<String> CERTIFICATE = key(
             "cluster.tls.certificate.file",
             text(),
             "",
             "",
-            "Certificate chain of this node, PEM. It names the hosts under which other nodes know it.");
+            "The PEM file with this node's certificate chain. The certificate must include the host names" + " that other nodes use to reach this node.");
     public static final ConfigKey<String> AUTHORITY = key(
             "cluster.tls.authority.file",
             text(),
             "",
             "",
-            "Certificates that sign those of the nodes, PEM. Whoever has one of theirs may change metadata and read and"
-                    + " acknowledge every record: use an authority for nothing else.");
+            "The PEM file with the CA certificates that sign the nodes' certificates. Anyone with a" + " certificate from these CAs can change metadata and can read and acknowledge every record," + " so use a dedicated CA.");
 
     private TlsKeys() {}
 
@@ -38,7 +35,7 @@ public final class TlsKeys {
         return List.of(KEY, CERTIFICATE, AUTHORITY);
     }
 
-    /** Where the files are; empty without TLS. */
+    /** Returns the paths of the files, or empty if TLS is not configured. */
     public static Optional<TlsPaths> paths(ConfigValues values) {
         String key = values.get(KEY);
         return key.isEmpty()

@@ -10,41 +10,41 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * The settings of topics on this broker: an override on the topic, else that of the rule with the longest prefix, else what was set on
- * the broker or on all brokers while they run, else the broker's file, else the default. Immutable.
+ * Resolves topic configurations on this broker. In order of precedence, a value comes from the topic's override, the
+ * rule with the longest prefix, the dynamic configuration of this broker or of all brokers, the broker's file, or the
+ * default. Immutable.
  *
- * <p>Where only values count, {@code overrides} are those of the topic over those of its rules, see {@link PrefixRules#settings}.
+ * <p>For methods that do not report sources, {@code overrides} holds the topic's settings merged over those of its
+ * rules. See {@link PrefixRules#settings}.
  */
 public final class TopicConfigs {
 
     private final ConfigValues node;
 
-    /**
-     * @param node the values of the broker's file
-     */
+    /** Creates the resolver from the broker's static values. */
     public TopicConfigs(ConfigValues node) {
         this.node = node;
     }
 
     /**
-     * Everything that is wrong with a topic's settings, in the order of the keys' names; empty when all is well.
+     * Validates a topic's settings and returns the problems, sorted by key.
      *
-     * @param own what is set on the topic itself
-     * @param overrides that, and what its rules say
+     * @param own the settings of the topic itself
+     * @param overrides those settings merged with the settings of its rules
      */
     public List<ConfigProblem> check(Map<String, String> own, Map<String, String> overrides, DynamicConfigs dynamic) {
         List<ConfigProblem> problems = TopicKeys.TABLE.check(own);
         return problems.isEmpty() ? checkTogether(overrides, dynamic).stream().toList() : problems;
     }
 
-    /** What is wrong with settings together, each of which is valid by itself; empty when nothing is. */
+    /** Validates the constraints between individually valid settings and returns the problem, if any. */
     public Optional<ConfigProblem> checkTogether(Map<String, String> overrides, DynamicConfigs dynamic) {
         String records = overrides.get(TopicKeys.VIEW_RECORDS.name());
         if (records != null && !overrides.containsKey(TopicKeys.VIEW_OF.name())) {
             return Optional.of(new ConfigProblem(
                     TopicKeys.VIEW_RECORDS.name(),
                     records,
-                    "needs " + TopicKeys.VIEW_OF.name() + ", as it is for views"));
+                    "applies only to views and requires " + TopicKeys.VIEW_OF.name()));
         }
         return compactionLag(
                 TopicKeys.MIN_COMPACTION_LAG_MS,
@@ -52,7 +52,7 @@ public final class TopicConfigs {
                 key -> effective(key, overrides, dynamic));
     }
 
-    /** A record must not have to stay out of compaction for longer than it may. */
+    /** Checks that the minimum compaction lag does not exceed the maximum. */
     static Optional<ConfigProblem> compactionLag(
             ConfigKey<Long> least, ConfigKey<Long> longest, ToLongFunction<ConfigKey<Long>> value) {
         long min = value.applyAsLong(least);
@@ -63,32 +63,32 @@ public final class TopicConfigs {
                         least.name(), Long.toString(min), "must be at most " + longest.name() + ", which is " + max));
     }
 
-    /** What is wrong with one setting of a rule; empty when nothing is. */
+    /** Validates one setting of a rule and returns the problem, if any. */
     public Optional<ConfigProblem> checkRule(String name, String value) {
         return TopicKeys.OF_VIEWS.stream().anyMatch(key -> key.name().equals(name))
-                ? Optional.of(new ConfigProblem(name, value, "is for a view, and not for a rule"))
+                ? Optional.of(new ConfigProblem(name, value, "applies only to views and cannot be set in a rule"))
                 : RuleKeys.TABLE.check(name, value);
     }
 
-    /** What is wrong with one setting; for AlterConfigs, where each key stands alone. */
+    /** Validates one setting in isolation, for AlterConfigs, and returns the problem, if any. */
     public Optional<ConfigProblem> check(String name, String value) {
         return TopicKeys.TABLE.check(name, value);
     }
 
     /**
-     * Every key with its effective value and where it comes from, for DescribeConfigs.
+     * Returns every key with its effective value and source, for DescribeConfigs.
      *
-     * @param own what is set on the topic itself
-     * @param rules that it falls under, the longest prefix first
+     * @param own the settings of the topic itself
+     * @param rules the rules that match the topic, longest prefix first
      */
     public List<ConfigEntry> describe(Map<String, String> own, List<PrefixRules.Rule> rules, DynamicConfigs dynamic) {
         return describe(TopicKeys.TABLE, own, rules, dynamic);
     }
 
     /**
-     * As {@link #describe}, for a rule.
+     * Like {@link #describe}, but for a rule.
      *
-     * @param shorter the rules with shorter prefixes of this one's
+     * @param shorter the rules whose prefixes are shorter prefixes of this rule's prefix
      */
     public List<ConfigEntry> describeRule(
             Map<String, String> own, List<PrefixRules.Rule> shorter, DynamicConfigs dynamic) {
@@ -109,13 +109,13 @@ public final class TopicConfigs {
         return entries;
     }
 
-    /** The value of one key. */
+    /** Returns the effective value of one key. */
     public <T> T effective(ConfigKey<T> key, Map<String, String> overrides, DynamicConfigs dynamic) {
         return key.type()
                 .parse(places(key, overrides, List.of(), dynamic).get(0).value());
     }
 
-    /** What the data path acts on; compute it once for each image, not for each request. */
+    /** Resolves the settings that the data path uses. Call this once per metadata image, not per request. */
     public TopicSettings settings(Map<String, String> overrides, DynamicConfigs dynamic) {
         List<String> cleanup = effective(TopicKeys.CLEANUP, overrides, dynamic);
         return new TopicSettings(
@@ -155,7 +155,7 @@ public final class TopicConfigs {
         for (PrefixRules.Rule rule : rules) {
             String value = rule.settings().get(key.name());
             if (value != null) {
-                // Clients know no source like it; a default for many topics that is altered at run time comes closest.
+                // The protocol has no source for rules. A dynamic default for many topics is the closest match.
                 places.add(new Synonym(RuleName.of(rule, key), value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
             }
         }

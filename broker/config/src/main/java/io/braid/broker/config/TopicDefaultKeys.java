@@ -11,11 +11,10 @@ import static io.braid.broker.config.ConfigType.whole;
 import io.braid.log.entry.EntryBatch;
 import java.util.List;
 
-/** The keys of a node about topics: what may be made, and what holds where a topic says nothing itself ({@link TopicKeys}). */
+/** The node keys for topic limits and for the defaults of {@link TopicKeys}. */
 public final class TopicDefaultKeys {
     static final String LARGEST_BATCH =
-            "Largest batch that a producer may send, compressed. Whatever it says, a batch has at most "
-                    + EntryBatch.MAX_BATCH_BYTES + " bytes, and fits into a request (`socket.request.max.bytes`).";
+            "The maximum size of a record batch that a producer can send, after compression. Regardless" + " of this value, a batch cannot exceed " + EntryBatch.MAX_BATCH_BYTES + " bytes and must fit in a request (`socket.request.max.bytes`).";
 
     private static final String FOREVER = "9223372036854775807";
 
@@ -24,22 +23,19 @@ public final class TopicDefaultKeys {
             integer(1, 1_000_000),
             "1",
             "partitions",
-            "Partitions of a topic that is created without a number. Where brokers do not set it, that of the leading"
-                    + " controller counts.");
+            "The number of partitions for a topic that is created without a partition count. If a broker" + " does not set this key, the value on the active controller applies.");
     public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = key(
             "default.replication.factor",
             integer(1, Short.MAX_VALUE),
             "3",
             "replicas",
-            "Replicas of a topic that is created without a number. Unless it is set, here or on the leading controller,"
-                    + " there are as many as brokers, up to 3: those of topics that were made earlier are added when brokers"
-                    + " come.");
+            "The replication factor for a topic that is created without one. If this key is set neither" + " on this node nor on the active controller, topics get one replica per broker, up to 3, and" + " existing topics gain replicas as brokers join.");
     public static final ConfigKey<Boolean> AUTO_CREATE_TOPICS = key(
             "auto.create.topics.enable",
             bool(),
             "true",
             "",
-            "Whether asking for a topic that does not exist creates it, for clients that want this.");
+            "Whether a request for a topic that does not exist creates it, if the client allows automatic" + " creation.");
     public static final ConfigKey<Boolean> DELETE_TOPIC_ENABLE =
             key("delete.topic.enable", bool(), "true", "", "Whether topics can be deleted.");
     public static final ConfigKey<Integer> MAX_TOPIC_PARTITIONS = key(
@@ -47,7 +43,7 @@ public final class TopicDefaultKeys {
             integer(1, 10_000_000),
             "1000000",
             "partitions",
-            "Most partitions of one topic; a request for more is refused.");
+            "The maximum number of partitions in one topic. A request for more is rejected.");
     public static final ConfigKey<Integer> MESSAGE_MAX_BYTES = key(
                     "message.max.bytes", integer(0, Integer.MAX_VALUE), "1048588", "bytes", LARGEST_BATCH)
             .atRunTime();
@@ -56,7 +52,7 @@ public final class TopicDefaultKeys {
                     integer(1, Short.MAX_VALUE),
                     "1",
                     "replicas",
-                    "In-sync replicas without which a write with acks=all is refused.")
+                    "The minimum number of in-sync replicas required to accept a write with acks=all.")
             .atRunTime();
     public static final ConfigKey<List<String>> LOG_CLEANUP_POLICY = key(
                     "log.cleanup.policy",
@@ -66,156 +62,154 @@ public final class TopicDefaultKeys {
                     }),
                     "delete",
                     "",
-                    "Default of cleanup.policy.")
+                    "The default cleanup.policy for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_MS = key(
                     "log.retention.ms",
                     whole(-1, Long.MAX_VALUE),
                     "604800000",
                     "ms",
-                    "Default of retention.ms: age after which records go; -1 keeps them.")
+                    "The default retention.ms for topics: the age after which records are deleted. The value -1" + " means no time limit.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_BYTES = key(
                     "log.retention.bytes",
                     whole(Long.MIN_VALUE, Long.MAX_VALUE),
                     "-1",
                     "bytes",
-                    "Default of retention.bytes: size of a partition above which its oldest records go; below 0 sets"
-                            + " no limit.")
+                    "The default retention.bytes for topics: the partition size above which the oldest records" + " are deleted. A negative value means no size limit.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_DELETE_RETENTION_MS = key(
                     "log.cleaner.delete.retention.ms",
                     whole(0, Long.MAX_VALUE),
                     "86400000",
                     "ms",
-                    "Default of delete.retention.ms.")
+                    "The default delete.retention.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_MIN_COMPACTION_LAG_MS = key(
                     "log.cleaner.min.compaction.lag.ms",
                     whole(0, Long.MAX_VALUE),
                     "0",
                     "ms",
-                    "Default of min.compaction.lag.ms.")
+                    "The default min.compaction.lag.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_MAX_COMPACTION_LAG_MS = key(
                     "log.cleaner.max.compaction.lag.ms",
                     whole(1, Long.MAX_VALUE),
                     FOREVER,
                     "ms",
-                    "Default of max.compaction.lag.ms.")
+                    "The default max.compaction.lag.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Double> LOG_CLEANER_MIN_CLEANABLE_RATIO = key(
                     "log.cleaner.min.cleanable.ratio",
                     decimal(0, 1),
                     "0.5",
                     "",
-                    "Default of min.cleanable.dirty.ratio.")
+                    "The default min.cleanable.dirty.ratio for topics.")
             .atRunTime();
     public static final ConfigKey<String> LOG_TIMESTAMP_TYPE = key(
                     "log.message.timestamp.type",
                     oneOf("CreateTime", "LogAppendTime"),
                     "CreateTime",
                     "",
-                    "Default of message.timestamp.type.")
+                    "The default message.timestamp.type for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_TIMESTAMP_BEFORE_MAX_MS = key(
                     "log.message.timestamp.before.max.ms",
                     whole(0, Long.MAX_VALUE),
                     FOREVER,
                     "ms",
-                    "Default of message.timestamp.before.max.ms.")
+                    "The default message.timestamp.before.max.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_TIMESTAMP_AFTER_MAX_MS = key(
                     "log.message.timestamp.after.max.ms",
                     whole(0, Long.MAX_VALUE),
                     "3600000",
                     "ms",
-                    "Default of message.timestamp.after.max.ms. A timestamp far in the future would pin its segment.")
+                    "The default message.timestamp.after.max.ms for topics. A timestamp far in the future would" + " prevent its segment from being deleted.")
             .atRunTime();
     public static final ConfigKey<String> COMPRESSION_TYPE = key(
                     "compression.type",
                     oneOf("producer", "uncompressed", "gzip", "lz4", "snappy", "zstd"),
                     "producer",
                     "",
-                    "Default of compression.type.")
+                    "The default compression.type for topics.")
             .atRunTime();
 
-    // ---- taken without effect, as the keys of topics are whose defaults they give
+    // ---- accepted without effect, like the topic keys that inherit from them
     static final String PASSED_THROUGH =
-            "Batches that are re-encoded for compression.type are so with the codec's default level.";
-    static final String SHARED_LOG = "A topic has no files of its own: its records lie in its shards' logs.";
-    static final String NODE_FLUSH = "When records are forced to disk is set for the node: see flush.";
-    static final String NO_TIERS = "There is no remote storage.";
+            "Batches that are recompressed because of compression.type use the codec's default level.";
+    static final String SHARED_LOG = "Topics have no dedicated files. Their records are stored in the logs of their shards.";
+    static final String NODE_FLUSH = "Flushing is configured per node with the key `flush`.";
+    static final String NO_TIERS = "Remote storage is not supported.";
     static final String OF_THE_POOL =
-            "Replicas that were not in sync may lead all shards of a pool or none: braid topics alter --unclean-election"
-                    + " says which, braid shards elect --unclean does it once.";
+            "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter" + " --unclean-election to change that setting, or braid shards elect --unclean for a single" + " election.";
 
     static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = unused(
             "unclean.leader.election.enable",
             bool(),
             "false",
             "",
-            "Whether a replica that was not in sync may lead when no other can.",
+            "Whether a replica that is not in the ISR can become leader as a last resort.",
             OF_THE_POOL);
     static final ConfigKey<Integer> COMPRESSION_GZIP_LEVEL = unused(
             "compression.gzip.level",
-            ConfigType.of(ConfigType.Wire.INT, "a whole number from 1 to 9, or -1", text -> {
+            ConfigType.of(ConfigType.Wire.INT, "an integer from 1 to 9, or -1", text -> {
                 int level = Integer.parseInt(text);
                 ConfigType.require(level == -1 || (level >= 1 && level <= 9));
                 return level;
             }),
             "-1",
             "",
-            "Level of gzip.",
+            "The compression level for gzip.",
             PASSED_THROUGH);
     static final ConfigKey<Integer> COMPRESSION_LZ4_LEVEL =
-            unused("compression.lz4.level", integer(1, 17), "9", "", "Level of lz4.", PASSED_THROUGH);
+            unused("compression.lz4.level", integer(1, 17), "9", "", "The compression level for lz4.", PASSED_THROUGH);
     static final ConfigKey<Integer> COMPRESSION_ZSTD_LEVEL =
-            unused("compression.zstd.level", integer(-131072, 22), "3", "", "Level of zstd.", PASSED_THROUGH);
+            unused("compression.zstd.level", integer(-131072, 22), "3", "", "The compression level for zstd.", PASSED_THROUGH);
     static final ConfigKey<Integer> LOG_INDEX_SIZE_MAX_BYTES = unused(
             "log.index.size.max.bytes",
             integer(4, Integer.MAX_VALUE),
             "10485760",
             "bytes",
-            "Size of an index.",
+            "The maximum size of an offset index.",
             SHARED_LOG);
     static final ConfigKey<Integer> LOG_INDEX_INTERVAL_BYTES = unused(
             "log.index.interval.bytes",
             integer(0, Integer.MAX_VALUE),
             "4096",
             "bytes",
-            "Density of an index.",
-            "Every batch has its row in the index.");
+            "The interval between entries in the offset index.",
+            "Every batch has an entry in the index.");
     static final ConfigKey<Long> LOG_SEGMENT_DELETE_DELAY_MS = unused(
             "log.segment.delete.delay.ms",
             whole(0, Long.MAX_VALUE),
             "60000",
             "ms",
-            "Delay of a file's deletion.",
+            "The time to wait before a file is deleted.",
             SHARED_LOG);
     static final ConfigKey<Boolean> LOG_PREALLOCATE = unused(
             "log.preallocate",
             bool(),
             "false",
             "",
-            "Whether files are preallocated.",
+            "Whether segment files are preallocated.",
             "Segments are always preallocated.");
     static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = unused(
             "log.flush.interval.messages",
             whole(1, Long.MAX_VALUE),
             FOREVER,
             "records",
-            "Records per fsync.",
+            "The number of records between two fsyncs.",
             NODE_FLUSH);
     static final ConfigKey<Long> LOG_LOCAL_RETENTION_MS = unused(
             "log.local.retention.ms",
             whole(-2, Long.MAX_VALUE),
             "-2",
             "ms",
-            "Age before the local copy goes.",
+            "The age at which the local copy of a segment is deleted.",
             NO_TIERS);
     static final ConfigKey<Long> LOG_LOCAL_RETENTION_BYTES = unused(
-            "log.local.retention.bytes", whole(-2, Long.MAX_VALUE), "-2", "bytes", "Size of the local copy.", NO_TIERS);
+            "log.local.retention.bytes", whole(-2, Long.MAX_VALUE), "-2", "bytes", "The maximum size of the local segments.", NO_TIERS);
 
     private TopicDefaultKeys() {}
 

@@ -3,19 +3,19 @@ package io.braid.broker.config;
 import io.braid.log.compact.TopicCompaction;
 
 /**
- * The effective settings of one topic that the data path acts on. Immutable.
+ * The effective settings of one topic that the data path uses. Immutable.
  *
- * @param compact whether cleanup.policy holds compact
- * @param delete whether cleanup.policy holds delete: without it neither retention applies
- * @param retentionMs -1 for unlimited
- * @param retentionBytes of a partition; -1 for unlimited
+ * @param compact whether cleanup.policy contains compact
+ * @param delete whether cleanup.policy contains delete; if not, neither retention limit applies
+ * @param retentionMs the time limit, or -1 for none
+ * @param retentionBytes the size limit per partition, or -1 for none
  * @param logAppendTime whether the broker sets the timestamps
- * @param timestampBeforeMaxMs how far a timestamp may lie in the past
- * @param timestampAfterMaxMs how far a timestamp may lie in the future
- * @param segmentMs time span of the expired records that retention keeps before the first retained one
- * @param segmentBytes size of the expired records that retention keeps before the first retained one
- * @param compressionType a codec's name, or "producer" for whatever the producer chose
- * @param compaction how it is compacted if {@code compact}
+ * @param timestampBeforeMaxMs how far a timestamp may be in the past
+ * @param timestampAfterMaxMs how far a timestamp may be in the future
+ * @param segmentMs the time span of the expired records that retention keeps before the first retained one
+ * @param segmentBytes the size of the expired records that retention keeps before the first retained one
+ * @param compressionType the name of a codec, or "producer" to keep the producer's codec
+ * @param compaction the compaction settings, which apply if {@code compact} is true
  */
 public record TopicSettings(
         boolean compact,

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The effective settings of topics, computed once for each set of overrides and not for each request: topics with the same
- * overrides, of their own or by rules, share one. Thread-safe.
+ * Caches the effective settings of topics so that they are not resolved for each request. Topics with the same
+ * overrides, set directly or through rules, share one entry. Thread-safe.
  */
 public final class TopicSettingsCache {
     private static final int MAX_ENTRIES = 10_000;
 
-    /** The settings under one state of the broker's dynamic configs. */
+    /** The cached settings for one state of the broker's dynamic configuration. */
     private record Generation(DynamicConfigs dynamic, Map<Configs, TopicSettings> byOverrides) {}
 
     private final TopicConfigs topics;
@@ -21,7 +21,11 @@ public final class TopicSettingsCache {
     private volatile Generation current = new Generation(DynamicConfigs.NONE, new ConcurrentHashMap<>());
     private volatile long currentVersion = -1;
 
-    /** @param nodeId this broker, whose own dynamic configs count */
+    /**
+     * Creates an empty cache.
+     *
+     * @param nodeId the id of this broker, which selects its dynamic configuration
+     */
     public TopicSettingsCache(TopicConfigs topics, int nodeId) {
         this.topics = topics;
         this.nodeId = nodeId;

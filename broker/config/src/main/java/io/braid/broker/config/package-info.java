@@ -1,9 +1,10 @@
 /**
- * What can be set: on a node, on a topic, on a group.
+ * The configuration of nodes, topics and groups.
  *
- * <p>Each kind of thing has one table of keys ({@link io.braid.broker.config.NodeKeys}, {@link
- * io.braid.broker.config.TopicKeys}, {@link io.braid.broker.config.GroupKeys}): name, type, default, what is allowed,
- * unit, text. The table parses and validates, answers DescribeConfigs and generates docs/reference/configuration.md. Read {@link
- * io.braid.broker.config.ConfigTable} first. Everything here is immutable and may be used by any thread.
+ * <p>Each kind of resource has one table of keys ({@link io.braid.broker.config.NodeKeys},
+ * {@link io.braid.broker.config.TopicKeys}, {@link io.braid.broker.config.GroupKeys}) that defines their names, types,
+ * defaults, valid values, units and descriptions. The table parses and validates settings, serves DescribeConfigs and
+ * generates docs/reference/configuration.md. Start with {@link io.braid.broker.config.ConfigTable}. All classes are immutable and
+ * may be used from any thread.
  */
 package io.braid.broker.config;

@@ -4,59 +4,59 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Decides whether a caller may do an operation on a resource. Operations and resource types are Kafka's, with Kafka's
- * meaning (KIP-11 and its successors).
+ * Decides whether a caller may perform an operation on a resource. Operations and resource types have the same meaning
+ * as in Kafka (KIP-11 and its successors).
  *
- * <p>Called from network event loops for every item of every request: implementations must not block, and must be safe
- * for use by any thread.
+ * <p>Called on network event loops for every item of every request, so implementations must be thread-safe and must not
+ * block.
  */
 @FunctionalInterface
 public interface Authorizer {
 
-    /** The name of the one resource of type {@link ResourceType#CLUSTER}. */
+    /** The name of the only resource of type {@link ResourceType#CLUSTER}. */
     String CLUSTER = "kafka-cluster";
 
-    /** Allows everything: a node without access control. */
+    /** The authorizer of a node without access control, which allows everything. */
     Authorizer ALLOW_ALL = (caller, operation, type, name) -> true;
 
     /**
-     * Whether {@code caller} may do {@code operation} on the resource.
+     * Returns whether {@code caller} may perform {@code operation} on the resource.
      *
-     * @param name the resource's name; it need not exist
+     * @param name the name of the resource, which need not exist
      */
     boolean allows(Caller caller, AclOperation operation, ResourceType type, String name);
 
-    /** Whether {@code caller} may do {@code operation} on the cluster as a whole. */
+    /** Returns whether {@code caller} may perform {@code operation} on the cluster. */
     default boolean allowsOnCluster(Caller caller, AclOperation operation) {
         return allows(caller, operation, ResourceType.CLUSTER, CLUSTER);
     }
 
-    /** Whether {@code caller} may do {@code operation} on some resource of the type, whatever its name is. */
+    /** Returns whether {@code caller} may perform {@code operation} on at least one resource of the type. */
     default boolean allowsOnSome(Caller caller, AclOperation operation, ResourceType type) {
         return allows(caller, operation, type, "hardcode");
     }
 
-    /** Whether {@code caller} may do {@code operation} on the topic called {@code name}. */
+    /** Returns whether {@code caller} may perform {@code operation} on the named topic. */
     default boolean allowsOnTopic(Caller caller, AclOperation operation, String name) {
         return allows(caller, operation, ResourceType.TOPIC, name);
     }
 
     /**
-     * Whether {@code caller} may do {@code operation} on all resources of the type whose names begin with {@code prefix}, those that may come
-     * included.
+     * Returns whether {@code caller} may perform {@code operation} on all current and future resources of the type
+     * whose names start with {@code prefix}.
      */
     default boolean allowsOnPrefix(Caller caller, AclOperation operation, ResourceType type, String prefix) {
         return allows(caller, operation, type, prefix);
     }
 
-    /** The same decisions for choosing what to show, where a refusal is nothing to write down. */
+    /** Returns an authorizer that makes the same decisions without logging denials, for filtering results. */
     default Authorizer quietly() {
         return this;
     }
 
     /**
-     * The operations that {@code caller} may do on the resource, out of those its type knows, as the bit field of
-     * KIP-430: bit n stands for the operation with code n.
+     * Returns the operations of the resource type that {@code caller} may perform on the resource, as the bit field of
+     * KIP-430, in which bit n represents the operation with code n.
      */
     default int allowedOperations(Caller caller, ResourceType type, String name) {
         int bits = 0;

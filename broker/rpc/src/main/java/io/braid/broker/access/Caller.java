@@ -6,12 +6,13 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /**
- * Who sent a request, and how it came in. Immutable.
+ * The sender of a request. Immutable.
  *
- * @param principal the authenticated identity, {@link Principal#ANONYMOUS} on a plaintext listener
- * @param listener the name of the listener through which the request came; answers name endpoints of the same listener
+ * @param principal the authenticated identity, or {@link Principal#ANONYMOUS} on a plaintext listener
+ * @param listener the name of the listener that received the request; responses contain endpoints of the same
+ *     listener
  * @param remoteAddress the peer's address
- * @param clientId the client id of the request's header, "" when it has none
+ * @param clientId the client id in the request header, or an empty string if there is none
  */
 public record Caller(Principal principal, String listener, InetSocketAddress remoteAddress, String clientId) {
 
@@ -22,7 +23,7 @@ public record Caller(Principal principal, String listener, InetSocketAddress rem
         Objects.requireNonNull(clientId, "clientId");
     }
 
-    /** The sender of {@code request}. */
+    /** Returns the sender of {@code request}. */
     public static Caller of(RequestContext request) {
         return new Caller(request.principal(), request.listener(), request.remoteAddress(), request.clientId());
     }

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** Asks a broker for brokers, pools and shards as its metadata shows them. */
+/** Requests the brokers, pools and shards in a broker's metadata image. */
 public final class DescribeShardsRequest extends VendorMessage {
     private String topic = "";
 
@@ -12,7 +12,12 @@ public final class DescribeShardsRequest extends VendorMessage {
         super(OperatorApis.DESCRIBE_SHARDS);
     }
 
-    /** @param topic whose pools are to be shown with all topics in them, which costs a walk over all; "" for none */
+    /**
+     * Creates a request.
+     *
+     * @param topic a topic whose pools are listed with all their topics, which requires a scan of all topics; empty
+     *     for none
+     */
     public DescribeShardsRequest(String topic) {
         this();
         this.topic = topic;

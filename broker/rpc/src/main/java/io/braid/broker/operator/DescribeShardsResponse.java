@@ -19,17 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Brokers, pools, shards and controllers, as the records that make them: an image without topics and settings. */
+/**
+ * The brokers, pools, shards and controllers, encoded as the metadata records of an image without topics and configs.
+ */
 public final class DescribeShardsResponse extends OperatorResponse {
     private String listener = "";
     private ClusterImage image = ClusterImage.EMPTY;
     private List<PoolTopics> topics = List.of();
 
     /**
-     * Which topics have partitions in a pool.
+     * The topics that have partitions in a pool.
      *
-     * @param count of all of them
-     * @param names the first ones by name, at most {@link DescribeShardsHandler#MAX_NAMES}
+     * @param count the total number of topics
+     * @param names the first names in sorted order, at most {@link DescribeShardsHandler#MAX_NAMES}
      */
     public record PoolTopics(int poolId, int count, List<String> names) {
         public PoolTopics {
@@ -52,17 +54,20 @@ public final class DescribeShardsResponse extends OperatorResponse {
         this.topics = List.copyOf(topics);
     }
 
-    /** By which the request came in: the other brokers are reached by the same one. "" for a gateway, which is to be asked about them. */
+    /**
+     * Returns the listener that received the request, on which the other brokers can also be reached. Returns an empty
+     * string for a gateway, which must be queried about the other brokers instead.
+     */
     public String listener() {
         return listener;
     }
 
-    /** Without topics and settings. */
+    /** Returns the image, without topics and configs. */
     public ClusterImage image() {
         return image;
     }
 
-    /** One for each pool in which the topic that was asked for lives. */
+    /** Returns one entry for each pool of the requested topic. */
     public List<PoolTopics> topics() {
         return topics;
     }
@@ -105,7 +110,7 @@ public final class DescribeShardsResponse extends OperatorResponse {
         try {
             image = ClusterImage.EMPTY.apply(version, records);
         } catch (IllegalStateException e) {
-            throw new MalformedException("no image: " + e.getMessage(), e);
+            throw new MalformedException("invalid metadata image: " + e.getMessage(), e);
         }
         topics = in.readList(
                 from -> new PoolTopics(from.readVarint(), from.readVarint(), from.readList(ByteReader::readString)));

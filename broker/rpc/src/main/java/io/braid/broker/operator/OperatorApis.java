@@ -6,18 +6,18 @@ import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorApis;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The requests of operators to any broker. */
+/** The APIs that operator tools can send to any broker. */
 public final class OperatorApis {
     public static final short DESCRIBE_SHARDS = 10_040;
     public static final short SHARD_STATS = 10_041;
     public static final short RESTART_CHECK = 10_042;
-    /** As on a controller's listener, but only for what an operator may ask for; the broker passes it on. */
+    /** The same API as on the controller listener, restricted to operator commands. The broker forwards it. */
     public static final short SUBMIT_COMMAND = VendorApis.SUBMIT_COMMAND;
 
-    /** What the command line speaks. */
+    /** The APIs that the command line uses. */
     public static final ApiCatalog CATALOG = catalog(ApiCatalog.builder());
 
-    /** The same where it has to log in before. */
+    /** The same APIs plus the SASL APIs, for listeners that require authentication. */
     public static final ApiCatalog WITH_LOGIN =
             catalog(ApiCatalog.builder().kafka(ApiKeys.SASL_HANDSHAKE).kafka(ApiKeys.SASL_AUTHENTICATE));
 

@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What every answer to an operator begins with: how it went. */
+/** The base of all operator responses, which start with an error code and a message. */
 public abstract class OperatorResponse extends VendorMessage {
     private Errors error = Errors.NONE;
     private String message = "";
@@ -24,7 +24,7 @@ public abstract class OperatorResponse extends VendorMessage {
         return error;
     }
 
-    /** "" when there is nothing to say. */
+    /** Returns the error message, or an empty string if there is none. */
     public String message() {
         return message;
     }

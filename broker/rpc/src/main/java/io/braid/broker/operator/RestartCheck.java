@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** Whether a broker may be stopped without anybody noticing. Pure. */
+/** Decides whether a broker can be stopped without affecting availability. Pure. */
 public final class RestartCheck {
-    /** A voter that was heard of within this time is taken to run. */
+    /** A voter that responded within this time is considered to be running. */
     private static final long RUNNING_MS = 2_000;
-    /** Shards named in a reason. */
+    /** The maximum number of shards listed in a reason. */
     private static final int NAMED = 10;
 
     /**
-     * Why not.
+     * A reason why the broker cannot be stopped.
      *
-     * @param kind not-running, under-min-insync, not-in-sync, moving, quorum
-     * @param message one line
+     * @param kind one of not-running, under-min-insync, not-in-sync, moving or quorum
+     * @param message a one-line description
      */
     public record Reason(String kind, String message) {}
 
@@ -37,10 +37,10 @@ public final class RestartCheck {
     }
 
     /**
-     * Why the broker may not be stopped now; empty if it may.
+     * Returns the reasons why the broker cannot be stopped now, or an empty list if it can.
      *
-     * @param minInSync min.insync.replicas of a topic
-     * @param quorum empty when no controller answers
+     * @param minInSync returns min.insync.replicas of a topic
+     * @param quorum the state of the quorum, or empty if no controller responds
      */
     public static List<Reason> reasons(
             ClusterImage image, int brokerId, ToIntFunction<TopicImage> minInSync, Optional<QuorumInfo> quorum) {
@@ -56,11 +56,11 @@ public final class RestartCheck {
         if (broker.isEmpty()) {
             reasons.add(new Reason("not-running", "broker " + brokerId + " is not registered"));
         } else if (broker.get().fenced()) {
-            reasons.add(new Reason("not-running", "broker " + brokerId + " is fenced: it does not run, or recovers"));
+            reasons.add(new Reason("not-running", "broker " + brokerId + " is fenced: it is stopped or recovering"));
         }
     }
 
-    /** The greatest of the topics in each pool. */
+    /** Returns the highest min.insync.replicas among the topics of each pool. */
     private Map<Integer, Integer> minInSyncOfPools(ToIntFunction<TopicImage> minInSync) {
         Map<Integer, Integer> greatest = new HashMap<>();
         image.forEachTopic(topic -> {
@@ -75,7 +75,7 @@ public final class RestartCheck {
         List<ShardImage> incomplete = new ArrayList<>();
         List<ShardImage> moving = new ArrayList<>();
         for (ShardImage shard : image.shards()) {
-            // A pool of deleted topics has nothing to lose.
+            // A pool whose topics are all deleted has no data to lose.
             Integer wanted = minInSync.get(shard.poolId());
             if (!shard.replicas().contains(brokerId) || wanted == null) {
                 continue;
@@ -120,7 +120,7 @@ public final class RestartCheck {
 
     private void quorum(Optional<QuorumInfo> quorum) {
         if (quorum.isEmpty() || quorum.get().leaderId() < 0) {
-            reasons.add(new Reason("quorum", "no controller leads"));
+            reasons.add(new Reason("quorum", "there is no active controller"));
             return;
         }
         List<QuorumInfo.VoterInfo> voters = quorum.get().voters();

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** Asks any broker whether one may be stopped. */
+/** Asks any broker whether a given broker can be stopped. */
 public final class RestartCheckRequest extends VendorMessage {
     private int brokerId;
 

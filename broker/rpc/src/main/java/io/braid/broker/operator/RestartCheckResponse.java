@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Why a broker may not be stopped now. */
+/** The reasons why a broker cannot be stopped now. */
 public final class RestartCheckResponse extends OperatorResponse {
     private List<RestartCheck.Reason> reasons = List.of();
 
@@ -22,7 +22,7 @@ public final class RestartCheckResponse extends OperatorResponse {
         this.reasons = List.copyOf(reasons);
     }
 
-    /** None when it may. */
+    /** Returns the reasons, or an empty list if the broker can be stopped. */
     public List<RestartCheck.Reason> reasons() {
         return reasons;
     }

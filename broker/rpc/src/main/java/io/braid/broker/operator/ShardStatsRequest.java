@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import java.util.OptionalInt;
 
-/** Asks a broker what it holds of each shard. A gateway can be asked for another broker. */
+/** Requests the status of a broker's replicas. A gateway can forward the request to another broker. */
 public final class ShardStatsRequest extends VendorMessage {
     private static final int NONE = -1;
 
@@ -15,13 +15,17 @@ public final class ShardStatsRequest extends VendorMessage {
         super(OperatorApis.SHARD_STATS);
     }
 
-    /** @param broker that a gateway is to ask; other brokers would not take such a request for one */
+    /**
+     * Creates a request for a gateway; brokers that are not gateways do not accept this form.
+     *
+     * @param broker the broker that the gateway forwards the request to
+     */
     public ShardStatsRequest(int broker) {
         this();
         this.broker = broker;
     }
 
-    /** Empty for the one that gets the request. */
+    /** Returns the target broker, or empty for the broker that receives the request. */
     public OptionalInt broker() {
         return broker == NONE ? OptionalInt.empty() : OptionalInt.of(broker);
     }
@@ -35,6 +39,6 @@ public final class ShardStatsRequest extends VendorMessage {
 
     @Override
     protected void decode(ByteReader in) {
-        broker = in.remaining() > 1 ? in.readVarint() : NONE; // behind it is the number of tagged fields
+        broker = in.remaining() > 1 ? in.readVarint() : NONE; // The last byte is the number of tagged fields.
     }
 }

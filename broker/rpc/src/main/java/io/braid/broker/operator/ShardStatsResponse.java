@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a broker holds of each shard. */
+/** The status of a broker's replicas. */
 public final class ShardStatsResponse extends OperatorResponse {
     private int brokerId = -1;
     private List<ShardStatus> shards = List.of();
@@ -28,7 +28,7 @@ public final class ShardStatsResponse extends OperatorResponse {
         return brokerId;
     }
 
-    /** Those with a log here, by id. */
+    /** Returns the shards that have a log on this broker, sorted by id. */
     public List<ShardStatus> shards() {
         return shards;
     }

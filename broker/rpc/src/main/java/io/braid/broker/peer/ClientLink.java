@@ -5,8 +5,8 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
 /**
- * The first message on a connection that carries requests of a gateway's clients: whose it is. It gets no answer. Requests that an earlier connection
- * of the same thread has left unread are not served any more.
+ * The first message on a connection that carries the requests of a gateway's clients. It identifies the sender and has
+ * no response. Unread requests from an earlier connection of the same gateway thread are then discarded.
  */
 public final class ClientLink extends VendorMessage {
     private int broker;
@@ -19,10 +19,12 @@ public final class ClientLink extends VendorMessage {
     }
 
     /**
-     * @param broker the gateway
-     * @param thread which of its event loops
+     * Creates the message.
+     *
+     * @param broker the id of the gateway
+     * @param thread the index of the gateway's event loop
      * @param run the gateway's broker epoch
-     * @param number grows with each connection that the thread makes
+     * @param number increases with each connection that the thread opens
      */
     public ClientLink(int broker, int thread, long run, long number) {
         this();
@@ -32,14 +34,14 @@ public final class ClientLink extends VendorMessage {
         this.number = number;
     }
 
-    /** One of them has one connection at a time. */
+    /** A gateway thread, which has one connection at a time. */
     public record Origin(int broker, int thread) {}
 
     public Origin origin() {
         return new Origin(broker, thread);
     }
 
-    /** Whether it was made after another one of the same origin. */
+    /** Returns whether this connection was opened after another one from the same origin. */
     public boolean isAfter(ClientLink other) {
         return run != other.run ? run > other.run : number > other.number;
     }

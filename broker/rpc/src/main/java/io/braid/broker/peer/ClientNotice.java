@@ -5,16 +5,17 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 
-/** News of a client whose requests were sent before. It gets no answer. */
+/** A notification about a client whose requests were forwarded earlier. It has no response. */
 public final class ClientNotice extends VendorMessage {
-    /** What there is to know. */
+    /** The type of the notification. */
     public enum News {
-        /** Its connection has ended. */
+        /** The client's connection has closed. */
         GONE(0),
-        /** Its fetch should be answered with what there is. */
+        /** The client's fetch should complete with the data that is available. */
         WAITS_NO_LONGER(1),
         /**
-         * Its gateway knows of a refusal without a look. Until then all that came behind it had to be refused too, so as not to pass it.
+         * The gateway has seen that a request was rejected unprocessed. Until this notice, all later requests of the
+         * client must also be rejected, so that they do not overtake it.
          */
         GOES_ON(2);
 
@@ -30,7 +31,7 @@ public final class ClientNotice extends VendorMessage {
                     return news;
                 }
             }
-            throw new MalformedException("no news " + code);
+            throw new MalformedException("unknown notice type " + code);
         }
     }
 
@@ -42,12 +43,20 @@ public final class ClientNotice extends VendorMessage {
         super(ReplicationApis.CLIENT_NOTICE);
     }
 
-    /** @param connection the client's number, see {@link RemoteClient} */
+    /**
+     * Creates a notice.
+     *
+     * @param connection the client's connection number; see {@link RemoteClient}
+     */
     public ClientNotice(long connection, News news) {
         this(connection, news, 0);
     }
 
-    /** @param refusal the last one that is known, for {@link News#GOES_ON} */
+    /**
+     * Creates a notice.
+     *
+     * @param refusal the number of the last rejection that the gateway has seen, for {@link News#GOES_ON}
+     */
     public ClientNotice(long connection, News news, long refusal) {
         this();
         this.connection = connection;

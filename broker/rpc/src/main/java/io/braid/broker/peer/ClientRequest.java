@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What a client of another broker asks: who it is, and its request. */
+/** A request that a gateway forwards for one of its clients, together with the client's identity. */
 public final class ClientRequest extends EnclosingMessage {
     private RemoteClient client = RemoteClient.NONE;
     private long metadataVersion;
@@ -18,8 +18,10 @@ public final class ClientRequest extends EnclosingMessage {
     }
 
     /**
-     * @param metadataVersion by which it is sent here: a receiver that is behind waits for it
-     * @param version of {@code request}
+     * Creates the message.
+     *
+     * @param metadataVersion the version that routed the request here; a receiver with older metadata waits for it
+     * @param version the API version of {@code request}
      */
     public ClientRequest(RemoteClient client, long metadataVersion, short version, ApiMessage request) {
         this();
@@ -34,22 +36,22 @@ public final class ClientRequest extends EnclosingMessage {
         return client;
     }
 
-    /** Of the metadata that the sender knows. */
+    /** Returns the sender's metadata version. */
     public long metadataVersion() {
         return metadataVersion;
     }
 
-    /** Key of the client's API. */
+    /** Returns the API key of the client's request. */
     public short key() {
         return key;
     }
 
-    /** Version of the client's request. */
+    /** Returns the API version of the client's request. */
     public short version() {
         return version;
     }
 
-    /** Records in it are views of what was received. */
+    /** Returns the client's request. Its records reference the received buffer. */
     public ApiMessage request() {
         return request;
     }

@@ -6,17 +6,17 @@ import io.braid.protocol.message.MalformedException;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What became of a {@link ClientRequest}. */
+/** The result of a {@link ClientRequest}. */
 public final class ClientResponse extends EnclosingMessage {
-    /** What the client is to get. */
+    /** Determines what the gateway does for the client. */
     public enum Outcome {
-        /** The response. */
+        /** The client receives the response. */
         ANSWERED(0),
-        /** Nothing, as it asked for no answer. */
+        /** The client receives nothing, because it requested no response. */
         SILENT(1),
-        /** The end of its connection. */
+        /** The client's connection is closed. */
         CLOSED(2),
-        /** This broker has no room for the request, which had no effect. */
+        /** This broker has no capacity for the request, which had no effect. */
         BUSY(3);
 
         private final int code;
@@ -31,7 +31,7 @@ public final class ClientResponse extends EnclosingMessage {
                     return outcome;
                 }
             }
-            throw new MalformedException("no outcome " + code);
+            throw new MalformedException("unknown outcome " + code);
         }
     }
 
@@ -48,9 +48,9 @@ public final class ClientResponse extends EnclosingMessage {
     }
 
     /**
-     * The response to the client, which is taken over.
+     * Wraps a response for the client and takes ownership of it.
      *
-     * @param muteMs how long the client's next requests have to wait
+     * @param muteMs the time for which the client's next requests must wait
      */
     public static ClientResponse of(short version, ApiMessage response, int muteMs) {
         ClientResponse made = new ClientResponse();
@@ -63,9 +63,9 @@ public final class ClientResponse extends EnclosingMessage {
     }
 
     /**
-     * Says what became of a request that has no response.
+     * Creates the result of a request that has no response.
      *
-     * @param reason why, "" when there is nothing to say
+     * @param reason the reason, or an empty string
      */
     public static ClientResponse without(Outcome outcome, String reason) {
         ClientResponse made = new ClientResponse();
@@ -75,9 +75,10 @@ public final class ClientResponse extends EnclosingMessage {
     }
 
     /**
-     * Says that a request was not looked at, and that none of the client is until its gateway has said that it knows.
+     * Reports that a request was rejected unprocessed, and that all further requests of the client will be too until
+     * its gateway acknowledges the rejection.
      *
-     * @param refusal greater than those before it
+     * @param refusal the number of the rejection, which is greater than all earlier ones
      */
     public static ClientResponse busy(long refusal) {
         ClientResponse made = without(Outcome.BUSY, "");
@@ -93,7 +94,7 @@ public final class ClientResponse extends EnclosingMessage {
         return reason;
     }
 
-    /** What the gateway has to know, 0 for nothing. */
+    /** Returns the number of the rejection that the gateway must acknowledge, or 0 if there is none. */
     public long refusal() {
         return refusal;
     }
@@ -102,7 +103,7 @@ public final class ClientResponse extends EnclosingMessage {
         return muteMs;
     }
 
-    /** Present if {@link Outcome#ANSWERED}. Records in it are views of what was received. */
+    /** Returns the response if the outcome is {@link Outcome#ANSWERED}. Its records reference the received buffer. */
     public Optional<ApiMessage> response() {
         return response;
     }

@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Asks a leader of shards to take no more writes for topics that are empty there, or to take them again. */
+/** Asks a shard leader to stop accepting writes for topics that are empty in its shards, or to accept them again. */
 public final class EmptyTopicsRequest extends ReplicationMessage {
     private String clusterId = "";
     private boolean close;
@@ -16,8 +16,10 @@ public final class EmptyTopicsRequest extends ReplicationMessage {
     }
 
     /**
-     * @param clusterId of who asks; brokers of other clusters are refused
-     * @param close false to open again what was closed
+     * Creates a request.
+     *
+     * @param clusterId the sender's cluster id; requests from other clusters are rejected
+     * @param close true to close the topics, or false to reopen them
      */
     public EmptyTopicsRequest(String clusterId, boolean close, List<Part> parts) {
         this();
@@ -27,9 +29,9 @@ public final class EmptyTopicsRequest extends ReplicationMessage {
     }
 
     /**
-     * What a topic has in one shard.
+     * The part of a topic in one shard.
      *
-     * @param decider who asks
+     * @param decider the owner of the deletion
      */
     public record Part(Uuid topicId, int shardId, Decider decider) {}
 

@@ -4,7 +4,10 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
-/** For each part that was asked for, in order, the epoch in which this broker leads the shard and has closed it to writes; -1 if it has not. Where it was to be opened, -1 if that has to be asked for again. */
+/**
+ * One result per requested part, in order. For a close request, the result is the leader epoch in which this broker
+ * closed the part to writes, or -1 if it did not. For a reopen request, -1 means that the request must be retried.
+ */
 public final class EmptyTopicsResponse extends ReplicationMessage {
     private List<Integer> epochs = List.of();
 

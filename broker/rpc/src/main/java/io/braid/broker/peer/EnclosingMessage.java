@@ -14,27 +14,27 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /**
- * A message with one of Kafka's in it, or one of Braid's own for clients: the length of its own fields, the fields, and behind them the other message in its own version, whose
- * records are not copied.
+ * A message that wraps a Kafka message or one of Braid's client messages. The format is the length of the wrapper's
+ * fields, the fields, and then the wrapped message in its own version. Records are not copied.
  */
 abstract class EnclosingMessage extends VendorMessage {
     EnclosingMessage(short apiKey) {
         super(apiKey);
     }
 
-    /** The message behind the fields; empty when there is none. */
+    /** Returns the wrapped message, or empty if there is none. */
     abstract Optional<ApiMessage> enclosed();
 
-    /** Its version. */
+    /** Returns the version of the wrapped message. */
     abstract short enclosedVersion();
 
-    /** A new message to read into, as the fields say, which were read; it is {@link #enclosed} from now on. */
+    /** Creates the empty message that the decoded fields describe, which {@link #enclosed} returns from then on. */
     abstract Optional<ApiMessage> begin();
 
     /**
-     * An empty request to read what was received into.
+     * Creates an empty request to decode into.
      *
-     * @throws MalformedException when this broker does not know the API in this version
+     * @throws MalformedException if this broker does not support the API version
      */
     static ApiMessage newRequest(short key, short version) {
         return own(key, version)
@@ -42,7 +42,7 @@ abstract class EnclosingMessage extends VendorMessage {
                 .orElseGet(() -> kafka(key, version).messageType.newRequest());
     }
 
-    /** The same for a response. */
+    /** Creates an empty response to decode into. */
     static ApiMessage newResponse(short key, short version) {
         return own(key, version)
                 .map(Api::newResponse)
@@ -55,7 +55,7 @@ abstract class EnclosingMessage extends VendorMessage {
 
     private static ApiKeys kafka(short key, short version) {
         if (!ApiKeys.hasId(key) || version < 0 || version > ApiKeys.forId(key).latestVersion(true)) {
-            throw new MalformedException("no API of key " + key + " and version " + version);
+            throw new MalformedException("unsupported API key " + key + " or version " + version);
         }
         return ApiKeys.forId(key);
     }
@@ -78,12 +78,12 @@ abstract class EnclosingMessage extends VendorMessage {
     public final void read(Readable in, short version) {
         int length = in.readInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedException("fields of " + length + " bytes in a message of " + in.remaining());
+            throw new MalformedException("invalid field length " + length + " with " + in.remaining() + " bytes remaining");
         }
         readFields(in.readArray(length));
         begin().ifPresent(message -> message.read(in, enclosedVersion()));
         if (in.remaining() != 0) {
-            throw new MalformedException(in.remaining() + " bytes too many behind the fields");
+            throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");
         }
     }
 }

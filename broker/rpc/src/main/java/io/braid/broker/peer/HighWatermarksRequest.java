@@ -7,9 +7,12 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
-/** Asks a leader how far partitions can be read. For what is measured now and then, not for reading. */
+/**
+ * Requests the high watermarks of partitions from their leader. It is meant for occasional monitoring, not for
+ * fetching.
+ */
 public final class HighWatermarksRequest extends ReplicationMessage {
-    /** Partitions that a request may name. */
+    /** The maximum number of partitions in a request. */
     public static final int MAX_PARTITIONS = 100_000;
 
     private String clusterId = "";
@@ -19,7 +22,11 @@ public final class HighWatermarksRequest extends ReplicationMessage {
         super(ReplicationApis.HIGH_WATERMARKS);
     }
 
-    /** @param clusterId of who asks; brokers of other clusters are refused */
+    /**
+     * Creates a request.
+     *
+     * @param clusterId the sender's cluster id; requests from other clusters are rejected
+     */
     public HighWatermarksRequest(String clusterId, List<Partition> partitions) {
         this();
         this.clusterId = clusterId;

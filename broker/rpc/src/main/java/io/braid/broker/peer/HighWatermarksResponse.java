@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** High watermarks in the order in which they were asked for, {@link #UNKNOWN} for what this broker does not lead. */
+/** The high watermarks in request order, with {@link #UNKNOWN} for partitions that this broker does not lead. */
 public final class HighWatermarksResponse extends ReplicationMessage {
     /** The broker does not lead the partition, or does not know yet what earlier leaders committed. */
     public static final long UNKNOWN = -1;

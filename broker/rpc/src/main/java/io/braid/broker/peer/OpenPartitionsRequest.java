@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
-/** Asks a leader of shards in which partitions a producer has a transaction open. */
+/** Asks a shard leader for the partitions in which a producer has an open transaction. */
 public final class OpenPartitionsRequest extends ReplicationMessage {
     private String clusterId = "";
     private long producerId = -1;
@@ -14,7 +14,11 @@ public final class OpenPartitionsRequest extends ReplicationMessage {
         super(ReplicationApis.OPEN_PARTITIONS);
     }
 
-    /** @param clusterId of who asks; brokers of other clusters are refused */
+    /**
+     * Creates a request.
+     *
+     * @param clusterId the sender's cluster id; requests from other clusters are rejected
+     */
     public OpenPartitionsRequest(String clusterId, long producerId, List<Integer> shards) {
         this();
         this.clusterId = clusterId;

@@ -6,7 +6,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The partitions of all shards that were asked for. */
+/** The partitions with an open transaction in all requested shards. */
 public final class OpenPartitionsResponse extends ReplicationMessage {
     private Errors error = Errors.NONE;
     private List<OpenPartition> partitions = List.of();
@@ -15,7 +15,12 @@ public final class OpenPartitionsResponse extends ReplicationMessage {
         super(ReplicationApis.OPEN_PARTITIONS);
     }
 
-    /** @param error NOT_LEADER_OR_FOLLOWER when one of the shards is led elsewhere: then partitions are missing */
+    /**
+     * Creates a response.
+     *
+     * @param error NOT_LEADER_OR_FOLLOWER if another broker leads one of the shards, in which case the list is
+     *     incomplete
+     */
     public OpenPartitionsResponse(Errors error, List<OpenPartition> partitions) {
         this();
         this.error = error;

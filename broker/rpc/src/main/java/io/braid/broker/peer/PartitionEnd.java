@@ -3,8 +3,9 @@ package io.braid.broker.peer;
 /**
  * The end of a partition as its leader reports it.
  *
- * @param highWatermark or {@link HighWatermarksResponse#UNKNOWN}
- * @param records for a view, the records after the committed offset in the request; {@link #NOT_COUNTED} otherwise
+ * @param highWatermark the high watermark, or {@link HighWatermarksResponse#UNKNOWN}
+ * @param records for a view, the number of records after the committed offset in the request; otherwise
+ *     {@link #NOT_COUNTED}
  */
 public record PartitionEnd(long highWatermark, long records) {
     public static final long NOT_COUNTED = -1;

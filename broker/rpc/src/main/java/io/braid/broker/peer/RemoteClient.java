@@ -10,10 +10,10 @@ import java.net.UnknownHostException;
 import java.util.Objects;
 
 /**
- * A client that is connected to another broker, as that broker knows it. Immutable.
+ * A client that is connected to another broker. Immutable.
  *
- * @param connection its number there
- * @param listener by which it came
+ * @param connection the number of its connection on that broker
+ * @param listener the listener that it connected to
  */
 public record RemoteClient(
         long connection, String listener, Principal principal, InetSocketAddress address, String clientId) {
@@ -50,7 +50,7 @@ public record RemoteClient(
         try {
             return new InetSocketAddress(InetAddress.getByAddress(host), port);
         } catch (UnknownHostException | IllegalArgumentException e) {
-            throw new MalformedException("no address of a client: " + e.getMessage());
+            throw new MalformedException("invalid client address: " + e.getMessage());
         }
     }
 }

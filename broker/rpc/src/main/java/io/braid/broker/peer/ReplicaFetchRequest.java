@@ -6,8 +6,9 @@ import io.braid.protocol.message.MalformedException;
 import java.util.List;
 
 /**
- * A follower asks a leader for more, and says what it has. It names only the shards of which it has something new to say;
- * the leader remembers the rest of the session, which ends with the connection. Several may be on their way.
+ * A follower's request for more entries, which also reports its positions. It lists only the shards whose position has
+ * changed; the leader remembers the others for the session, which ends with the connection. Several requests may be in
+ * flight.
  */
 public final class ReplicaFetchRequest extends ReplicationMessage {
     private Follower follower = new Follower("", -1, -1, -1, ReplicationLane.IN_SYNC);
@@ -23,25 +24,25 @@ public final class ReplicaFetchRequest extends ReplicationMessage {
     }
 
     /**
-     * Who asks whom; the same in every request of a session.
+     * The identity of a session, which is the same in all its requests.
      *
-     * @param clusterId of the follower
-     * @param leaderId the broker that the follower means to speak to
-     * @param brokerId the follower
-     * @param brokerEpoch its incarnation
+     * @param clusterId the follower's cluster id
+     * @param leaderId the id of the broker that the follower expects to reach
+     * @param brokerId the follower's id
+     * @param brokerEpoch the follower's broker epoch
      */
     public record Follower(String clusterId, int leaderId, int brokerId, long brokerEpoch, ReplicationLane lane) {}
 
     /**
-     * News of one shard.
+     * The follower's position in one shard.
      *
-     * @param attempt counts the times the follower set its place anew. When it is the one the leader has, only
-     *     {@code ackLsn} counts; else the leader begins again from {@code fetchLsn}. Answers repeat it, so that the follower
-     *     can drop those that were on their way
-     * @param leaderEpoch under which the follower follows
-     * @param fetchLsn the first entry that is wanted
-     * @param lastEpoch of the follower's last entry, -1 if it has none
-     * @param ackLsn every entry below is as safe at the follower as the {@code flush} setting wants
+     * @param attempt incremented each time the follower resets its position. If it matches the leader's value, only
+     *     {@code ackLsn} applies; otherwise the leader restarts from {@code fetchLsn}. Responses echo it, so that the
+     *     follower can drop those that were already in flight
+     * @param leaderEpoch the leader epoch in which the follower follows
+     * @param fetchLsn the LSN of the first requested entry
+     * @param lastEpoch the epoch of the follower's last entry, or -1 if it has none
+     * @param ackLsn all entries below this LSN are as durable on the follower as the {@code flush} setting requires
      */
     public record Position(int shardId, int attempt, int leaderEpoch, long fetchLsn, int lastEpoch, long ackLsn) {
         static void write(ByteWriter out, Position p) {
@@ -65,11 +66,13 @@ public final class ReplicaFetchRequest extends ReplicationMessage {
     }
 
     /**
-     * @param number 0, 1, 2 ... in the session
-     * @param metadataVersion of the follower's image
-     * @param maxWaitMs how long the leader may keep the request while there is no news
-     * @param maxBytes of entries in the answer; one entry may exceed it
-     * @param forgotten shards that are no longer followed in this session
+     * Creates a request.
+     *
+     * @param number the sequence number in the session, starting at 0
+     * @param metadataVersion the version of the follower's image
+     * @param maxWaitMs the time for which the leader may park the request while there are no updates
+     * @param maxBytes the maximum size of the entries in the response; a single entry may exceed it
+     * @param forgotten the shards that are no longer followed in this session
      */
     public ReplicaFetchRequest(
             Follower follower,
@@ -151,7 +154,7 @@ public final class ReplicaFetchRequest extends ReplicationMessage {
         return switch (code) {
             case 0 -> ReplicationLane.IN_SYNC;
             case 1 -> ReplicationLane.CATCHING_UP;
-            default -> throw new MalformedException("no lane " + code);
+            default -> throw new MalformedException("unknown lane " + code);
         };
     }
 }

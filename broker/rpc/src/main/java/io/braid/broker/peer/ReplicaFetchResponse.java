@@ -11,8 +11,8 @@ import java.util.function.IntFunction;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a leader has for a follower: for each shard with news its state and, behind the fields of all, its entries as they
- * lie in the log. Empty when nothing happened in time.
+ * A leader's response to a follower. It has the state of each updated shard, followed by the entries of all those
+ * shards in the log's storage format. It is empty if the wait timed out.
  */
 public final class ReplicaFetchResponse extends ReplicationMessage {
     private static final int HAS_DIVERGENCE = 1;
@@ -27,18 +27,18 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
     }
 
     /**
-     * One shard.
+     * The update for one shard.
      *
-     * @param attempt of the follower's position that this answers
-     * @param error NONE, or why the leader does not serve the follower
-     * @param leaderId as far as the answering broker knows, or -1
-     * @param commitLsn every entry below is committed
-     * @param startLsn of the leader's log
-     * @param divergence the follower has entries that the leader does not have: the leader's last epoch that is not above
-     *     the follower's, and where it ends
-     * @param firstLsn of the entries
-     * @param endLsn behind the entries
-     * @param entries headers and payloads in the log's own format, empty without
+     * @param attempt the attempt of the follower's position that this update belongs to
+     * @param error NONE, or the reason why the leader does not serve the follower
+     * @param leaderId the leader that the responding broker knows, or -1
+     * @param commitLsn all entries below this LSN are committed
+     * @param startLsn the start LSN of the leader's log
+     * @param divergence present if the follower has entries that the leader lacks: the leader's last epoch that is
+     *     not above the follower's, and its end LSN
+     * @param firstLsn the LSN of the first entry
+     * @param endLsn the LSN after the last entry
+     * @param entries the headers and payloads in the log's storage format; may be empty
      */
     public record ShardNews(
             int shardId,
@@ -99,7 +99,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
         }
     }
 
-    /** The session cannot go on: the follower is not known, or not meant for this broker. */
+    /** Creates a response that ends the session, because the follower is unknown or expected another broker. */
     public static ReplicaFetchResponse failed(Errors error, String message, long metadataVersion) {
         ReplicaFetchResponse response = new ReplicaFetchResponse();
         response.error = error;
@@ -109,9 +109,9 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
     }
 
     /**
-     * An answer of a session that goes on.
+     * Creates a successful response.
      *
-     * @param metadataVersion of the leader's image
+     * @param metadataVersion the version of the leader's image
      */
     public static ReplicaFetchResponse of(long metadataVersion, List<ShardNews> news) {
         ReplicaFetchResponse response = new ReplicaFetchResponse();
@@ -124,7 +124,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
         return error;
     }
 
-    /** "" when there is nothing to say. */
+    /** Returns the error message, or an empty string if there is none. */
     public String message() {
         return message;
     }
@@ -137,7 +137,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
         return news;
     }
 
-    /** Size of all entries. */
+    /** Returns the total size of the entries. */
     public int entriesBytes() {
         int bytes = 0;
         for (ShardNews one : news) {

@@ -3,7 +3,7 @@ package io.braid.broker.peer;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
-/** Asks for bytes of one file of a snapshot. */
+/** Requests a chunk of one file in a snapshot. */
 public final class ReplicaSnapshotChunkRequest extends ReplicationMessage {
     private long snapshotId;
     private String file = "";
@@ -15,9 +15,11 @@ public final class ReplicaSnapshotChunkRequest extends ReplicationMessage {
     }
 
     /**
-     * @param file its name in the manifest
-     * @param position in bytes; the end of the file gives up nothing and keeps the snapshot
-     * @param maxBytes 0 ends the snapshot: its files need not be kept any longer
+     * Creates a request.
+     *
+     * @param file the file's name in the manifest
+     * @param position the byte position; the end of the file returns no data and keeps the snapshot alive
+     * @param maxBytes the maximum chunk size; 0 releases the snapshot and its files
      */
     public ReplicaSnapshotChunkRequest(long snapshotId, String file, long position, int maxBytes) {
         this();

@@ -6,7 +6,7 @@ import io.braid.protocol.records.FetchedRecords;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Bytes of one file of a snapshot, as many as were asked for unless the file ends. */
+/** A chunk of one file in a snapshot. It has the requested size unless the file ends first. */
 public final class ReplicaSnapshotChunkResponse extends ReplicationMessage {
     private Errors error = Errors.NONE;
     private String message = "";
@@ -33,7 +33,7 @@ public final class ReplicaSnapshotChunkResponse extends ReplicationMessage {
         return error;
     }
 
-    /** "" when there is nothing to say. */
+    /** Returns the error message, or an empty string if there is none. */
     public String message() {
         return message;
     }

@@ -3,7 +3,10 @@ package io.braid.broker.peer;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
-/** A follower that is below what the leader's log still has asks for a copy of the shard: pins its files, lists them. */
+/**
+ * Asks the leader to pin and list the files of a shard. A follower sends it when its position is below the start of the
+ * leader's log.
+ */
 public final class ReplicaSnapshotRequest extends ReplicationMessage {
     private ReplicaFetchRequest.Follower follower =
             new ReplicaFetchRequest.Follower("", -1, -1, -1, ReplicationLane.CATCHING_UP);
@@ -14,7 +17,11 @@ public final class ReplicaSnapshotRequest extends ReplicationMessage {
         super(ReplicationApis.REPLICA_SNAPSHOT);
     }
 
-    /** @param leaderEpoch under which the follower follows */
+    /**
+     * Creates a request.
+     *
+     * @param leaderEpoch the leader epoch in which the follower follows
+     */
     public ReplicaSnapshotRequest(ReplicaFetchRequest.Follower follower, int shardId, int leaderEpoch) {
         this();
         this.follower = follower;

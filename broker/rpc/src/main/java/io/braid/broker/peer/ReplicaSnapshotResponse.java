@@ -7,7 +7,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The list of the files, which stay pinned while chunks are asked for. */
+/** The list of a snapshot's files, which stay pinned as long as the follower requests chunks. */
 public final class ReplicaSnapshotResponse extends ReplicationMessage {
     private Errors error = Errors.NONE;
     private String message = "";
@@ -26,9 +26,10 @@ public final class ReplicaSnapshotResponse extends ReplicationMessage {
     }
 
     /**
-     * A copy that may be asked for.
+     * Creates a successful response.
      *
-     * @param snapshotId to ask for chunks with, valid at this leader until it is not used for a while
+     * @param snapshotId the id for chunk requests, which is valid on this leader until it has been idle for some
+     *     time
      */
     public static ReplicaSnapshotResponse of(long snapshotId, SnapshotManifest manifest) {
         ReplicaSnapshotResponse response = new ReplicaSnapshotResponse();
@@ -41,7 +42,7 @@ public final class ReplicaSnapshotResponse extends ReplicationMessage {
         return error;
     }
 
-    /** "" when there is nothing to say. */
+    /** Returns the error message, or an empty string if there is none. */
     public String message() {
         return message;
     }

@@ -2,9 +2,12 @@ package io.braid.broker.peer;
 
 import io.braid.protocol.ApiCatalog;
 
-/** The API keys between brokers. */
+/** The inter-broker APIs. */
 public final class ReplicationApis {
-    /** The name under which a broker registers its {@code inter.broker.listener}; no client listener can be called so. */
+    /**
+     * The name under which a broker registers its {@code inter.broker.listener}. It is not a valid client listener
+     * name.
+     */
     public static final String LISTENER = "inter.broker";
 
     public static final short REPLICA_FETCH = 10_020;
@@ -20,7 +23,7 @@ public final class ReplicationApis {
     public static final short CLIENT_LINK = 10_030;
     public static final short STORED_BYTES = 10_031;
 
-    /** What an inter-broker listener speaks. */
+    /** The APIs of an inter-broker listener. */
     public static final ApiCatalog CATALOG = catalog();
 
     private ReplicationApis() {}

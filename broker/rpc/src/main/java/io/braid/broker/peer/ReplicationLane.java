@@ -1,9 +1,9 @@
 package io.braid.broker.peer;
 
-/** Which of the two sessions between a follower and a leader; each has a connection of its own. */
+/** One of the two sessions between a follower and a leader, each of which has its own connection. */
 public enum ReplicationLane {
-    /** Shards in whose in-sync set the follower is: writes wait for them. */
+    /** The shards for which the follower is in the ISR. Writes wait for this lane. */
     IN_SYNC,
-    /** Shards that the follower has yet to catch up with; cold reads are expected, and throttled. */
+    /** The shards on which the follower is catching up. Reads are expected to be cold and are throttled. */
     CATCHING_UP
 }

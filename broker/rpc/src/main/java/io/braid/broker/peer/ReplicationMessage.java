@@ -11,21 +11,21 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
-/** A message with payloads, which are not copied: the length of its fields, the fields, and behind them the payloads. */
+/** A message with zero-copy payloads. The format is the length of the fields, the fields, and then the payloads. */
 public abstract class ReplicationMessage extends VendorMessage {
-    /** What is behind the fields, while they are read. */
+    /** The payload bytes, set only while the fields are decoded. */
     private Readable behind;
 
     ReplicationMessage(short apiKey) {
         super(apiKey);
     }
 
-    /** What goes behind the fields, in order; each one's size is a field. */
+    /** Returns the payloads in order. The size of each must be encoded in a field. */
     List<FetchedRecords> payloads() {
         return List.of();
     }
 
-    /** The next payload, a view of what was received; for {@link #decode}. */
+    /** Returns the next payload as a slice of the received buffer. Called from {@link #decode}. */
     final FetchedRecords readPayload(int size) {
         ByteBuffer bytes = behind.readByteBuffer(size);
         return bytes.hasRemaining()
@@ -55,14 +55,14 @@ public abstract class ReplicationMessage extends VendorMessage {
     public final void read(Readable in, short version) {
         int length = in.readInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedException("fields of " + length + " bytes in a message of " + in.remaining());
+            throw new MalformedException("invalid field length " + length + " with " + in.remaining() + " bytes remaining");
         }
         byte[] fields = in.readArray(length);
         behind = in;
         readFields(fields);
         behind = null;
         if (in.remaining() != 0) {
-            throw new MalformedException(in.remaining() + " bytes too many behind the fields");
+            throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");
         }
     }
 }

@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tells the broker that adds up what another one leads of the topics whose prefixes have a limit on what they store. */
+/**
+ * Reports to the aggregating broker how many bytes the sender leads under each topic prefix that has a storage limit.
+ */
 public final class StoredBytesRequest extends ReplicationMessage {
     private String clusterId = "";
     private int brokerId = -1;
@@ -17,10 +19,10 @@ public final class StoredBytesRequest extends ReplicationMessage {
     }
 
     /**
-     * What a broker leads.
+     * Creates a report.
      *
-     * @param clusterId of who tells; brokers of other clusters are refused
-     * @param bytes by prefix
+     * @param clusterId the sender's cluster id; requests from other clusters are rejected
+     * @param bytes the stored bytes by prefix
      */
     public StoredBytesRequest(String clusterId, int brokerId, Map<String, Long> bytes) {
         this();

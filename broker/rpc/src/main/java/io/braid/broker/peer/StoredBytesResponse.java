@@ -4,9 +4,9 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.Map;
 
-/** What all brokers lead together, by prefix; incomplete as long as one of them has not told. */
+/** The stored bytes of all brokers by prefix. The response is incomplete until every broker has reported. */
 public final class StoredBytesResponse extends ReplicationMessage {
-    /** Not all are known. */
+    /** The response while some brokers have not reported. */
     public static final StoredBytesResponse INCOMPLETE = new StoredBytesResponse();
 
     private boolean complete;

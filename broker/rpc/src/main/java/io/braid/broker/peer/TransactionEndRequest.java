@@ -8,16 +8,18 @@ import io.braid.protocol.message.MalformedException;
 import java.util.List;
 import java.util.Objects;
 
-/** The coordinator tells a broker of a transaction's end, for all participants that it leads. */
+/**
+ * The coordinator's notification that a transaction has ended, for all participants that the receiving broker leads.
+ */
 public final class TransactionEndRequest extends ReplicationMessage {
     private String clusterId = "";
     private TransactionEnd end = new TransactionEnd(-1, (short) -1, false, -1);
     private List<Told> told = List.of();
 
     /**
-     * Whom the end is meant for.
+     * A participant to notify.
      *
-     * @param leaderEpoch of the participant's shard, as the coordinator knows it
+     * @param leaderEpoch the leader epoch of the participant's shard, as the coordinator knows it
      */
     public record Told(Participant participant, int leaderEpoch) {
         public Told {
@@ -29,7 +31,11 @@ public final class TransactionEndRequest extends ReplicationMessage {
         super(ReplicationApis.TRANSACTION_END);
     }
 
-    /** @param clusterId of who tells; brokers of other clusters are refused */
+    /**
+     * Creates a request.
+     *
+     * @param clusterId the sender's cluster id; requests from other clusters are rejected
+     */
     public TransactionEndRequest(String clusterId, TransactionEnd end, List<Told> told) {
         this();
         this.clusterId = clusterId;
@@ -82,6 +88,6 @@ public final class TransactionEndRequest extends ReplicationMessage {
                 return new Participant(kind, id);
             }
         }
-        throw new MalformedException("participant " + number + " " + id);
+        throw new MalformedException("invalid participant kind " + number + " or id " + id);
     }
 }

@@ -5,7 +5,10 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** For each participant in the order of the request: NONE when the transaction is over for it, else the coordinator comes again. */
+/**
+ * One error code per participant, in request order. NONE means that the participant has completed the transaction; for
+ * any other code, the coordinator retries.
+ */
 public final class TransactionEndResponse extends ReplicationMessage {
     private List<Errors> errors = List.of();
 

@@ -5,7 +5,7 @@ import io.braid.broker.transaction.Participant;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
-/** A participant's leader asks the coordinator of a transaction to remember it. */
+/** A request from a participant's leader to the transaction coordinator to add the participant to a transaction. */
 public final class TransactionJoinRequest extends ReplicationMessage {
     private String clusterId = "";
     private Join join = new Join("", -1, (short) -1, Participant.shard(0), false);
@@ -14,7 +14,11 @@ public final class TransactionJoinRequest extends ReplicationMessage {
         super(ReplicationApis.TRANSACTION_JOIN);
     }
 
-    /** @param clusterId of who asks; brokers of other clusters are refused */
+    /**
+     * Creates a request.
+     *
+     * @param clusterId the sender's cluster id; requests from other clusters are rejected
+     */
     public TransactionJoinRequest(String clusterId, Join join) {
         this();
         this.clusterId = clusterId;

@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Whether the participant will be told of the transaction's end. */
+/** Indicates whether the participant was added and will be notified when the transaction ends. */
 public final class TransactionJoinResponse extends ReplicationMessage {
     private Joined joined = Joined.failed(Errors.UNKNOWN_SERVER_ERROR);
 

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What a node's file says of access control.
+ * The authorization settings of a node.
  *
- * @param enabled whether there is any: else every client may do everything
+ * @param enabled whether ACLs are enforced; if not, all clients may perform all operations
  */
 public record AccessConfig(boolean enabled, Set<String> superUsers, boolean allowsWithoutAcl) {
 
@@ -25,7 +25,7 @@ public record AccessConfig(boolean enabled, Set<String> superUsers, boolean allo
                 values.get(AccessKeys.ALLOW_WITHOUT_ACL));
     }
 
-    /** What decides on this node. */
+    /** Creates the authorizer for this node. */
     public Authorizer authorizer(Supplier<Acls> acls) {
         return enabled ? new AclAuthorizer(acls, superUsers, allowsWithoutAcl) : Authorizer.ALLOW_ALL;
     }

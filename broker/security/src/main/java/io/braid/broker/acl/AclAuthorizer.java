@@ -8,7 +8,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Decides by the cluster's ACLs as Kafka's StandardAuthorizer does: what was changed holds from the next image on. */
+/**
+ * Authorizes requests with the cluster's ACLs, using the semantics of Kafka's StandardAuthorizer. ACL changes take
+ * effect with the next metadata image.
+ */
 final class AclAuthorizer implements Authorizer {
 
     private final Supplier<Acls> acls;
@@ -16,10 +19,10 @@ final class AclAuthorizer implements Authorizer {
     private final boolean allowsWithoutAcl;
 
     /**
-     * Made once for a node.
+     * Creates the node's authorizer.
      *
-     * @param superUsers principals who may do everything, as {@code User:alice}
-     * @param allowsWithoutAcl whether everybody may do everything with a resource that no ACL is about
+     * @param superUsers the principals that may perform all operations, such as {@code User:alice}
+     * @param allowsWithoutAcl whether all users may access a resource that no ACL matches
      */
     AclAuthorizer(Supplier<Acls> acls, Set<String> superUsers, boolean allowsWithoutAcl) {
         this.acls = acls;

@@ -16,12 +16,15 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Finds the ACLs that filters are about. One that names principal and pattern costs the same however many there are. */
+/**
+ * Finds the ACLs that match filters. A filter with an exact principal and pattern takes constant time, regardless of
+ * the number of ACLs.
+ */
 public final class AclFilters {
 
     private AclFilters() {}
 
-    /** The filter of a request. */
+    /** Returns the filter of a request. */
     public static AclBindingFilter of(DescribeAclsRequestData request) {
         return of(
                 request.resourceTypeFilter(),
@@ -33,7 +36,7 @@ public final class AclFilters {
                 request.permissionType());
     }
 
-    /** A filter as requests have it: Kafka's codes, and null for any text. */
+    /** Creates a filter from request fields, which are Kafka's codes and strings where null matches any value. */
     public static AclBindingFilter of(
             byte type, String name, byte patternType, String principal, String host, byte operation, byte permission) {
         return new AclBindingFilter(
@@ -42,12 +45,15 @@ public final class AclFilters {
                         principal, host, AclOperation.fromCode(operation), AclPermissionType.fromCode(permission)));
     }
 
-    /** The ACLs of each filter, in the order of the filters. Walks over all ACLs once if it must. */
+    /** Returns the matching ACLs of each filter, in filter order. Scans all ACLs at most once. */
     public static List<List<AclBinding>> find(Acls acls, List<AclBindingFilter> filters) {
         return find(acls, filters, acl -> {});
     }
 
-    /** As above, and calls {@code onMatch} before it adds a match. An exception from it ends the search. */
+    /**
+     * Returns the matching ACLs of each filter, and calls {@code onMatch} before it adds a match. An exception from the
+     * callback ends the search.
+     */
     public static List<List<AclBinding>> find(Acls acls, List<AclBindingFilter> filters, Consumer<AclBinding> onMatch) {
         List<List<AclBinding>> found = new ArrayList<>();
         List<Consumer<AclBinding>> searching = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.braid.protocol.text.ControlCharacters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The logger of both kinds of lines, and how texts of clients stand in them. */
+/** Holds the audit logger and escapes client-supplied strings for it. */
 final class AuditLog {
     static final Logger LOG = LoggerFactory.getLogger("io.braid.audit");
 
@@ -12,7 +12,7 @@ final class AuditLog {
 
     private AuditLog() {}
 
-    /** A text in quotes, on one line and of bounded length, so that nobody can make up lines. */
+    /** Quotes a string, truncates it and removes line breaks, so that a client cannot forge log lines. */
     static String quoted(String text) {
         String shown = text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...";
         StringBuilder quoted = new StringBuilder("\"");

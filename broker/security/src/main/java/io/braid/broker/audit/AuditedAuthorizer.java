@@ -6,9 +6,12 @@ import io.braid.broker.handler.Scheduler;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Writes down what another authorizer refuses: the first time at once, repetitions as a number once a minute. Thread-safe. */
+/**
+ * Logs the denials of another authorizer. The first denial is logged immediately, and repeats are logged as a count
+ * once a minute. Thread-safe.
+ */
 public final class AuditedAuthorizer implements Authorizer {
-    /** How often {@link #tellRepetitions} is to be called. */
+    /** The interval at which {@link #tellRepetitions} must be called. */
     public static final long INTERVAL_MS = 60_000;
 
     private final Authorizer decisions;
@@ -63,7 +66,7 @@ public final class AuditedAuthorizer implements Authorizer {
         scheduler.every(INTERVAL_MS, this::tellRepetitions);
     }
 
-    /** Writes down what came again since the last call. */
+    /** Logs how often each denial was repeated since the last call. */
     public void tellRepetitions() {
         refusals.end((kind, more) -> AuditLog.LOG.info("event=refused_again {} times={}", kind, more));
     }

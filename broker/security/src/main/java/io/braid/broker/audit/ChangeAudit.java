@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Writes down each request that changes something other than records, with who sent it and what became of it. Thread-safe. */
+/** Logs each administrative request that changes state, with its sender and outcome. Thread-safe. */
 public final class ChangeAudit implements RequestHandler {
     private static final Set<Short> CHANGES = Set.of(
             ApiKeys.CREATE_TOPICS.id,
@@ -42,7 +42,7 @@ public final class ChangeAudit implements RequestHandler {
     @Override
     public void handle(RequestContext request) {
         if (CHANGES.contains(request.apiKey()) && AuditLog.LOG.isInfoEnabled()) {
-            String what = ChangeText.of(request.body()); // the request's buffer is gone once it is answered
+            String what = ChangeText.of(request.body()); // The request's buffer is released when the response is sent.
             request.beforeAnswer(answer -> write(request, what, answer));
         }
         next.handle(request);

@@ -52,9 +52,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** What changes are about, in words, and what became of them. Values of settings are left out: some are secrets. Stateless. */
+/**
+ * Summarizes administrative requests and their results for the audit log. Configuration values are omitted because some
+ * are secrets. Stateless.
+ */
 final class ChangeText {
-    /** More of one request are not named. */
+    /** The maximum number of resources listed for one request. */
     private static final int MOST = 20;
 
     private ChangeText() {}
@@ -175,7 +178,7 @@ final class ChangeText {
         return ConfigResource.Type.forId(type) + " " + name;
     }
 
-    /** How often each result stands in an answer; empty where all went well without saying so. */
+    /** Counts the error codes in a response. Returns an empty map if the response reports no results. */
     static Map<Errors, Integer> results(ApiMessage answer) {
         if (answer instanceof CreateTopicsResponseData created) {
             return count(created.topics(), result -> result.errorCode());

@@ -5,23 +5,23 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Tells the first refusal of a kind from the others, which it counts until the next round. There are so many kinds in a round at most;
- * what is beyond them counts as one. Thread-safe.
+ * Detects the first denial of each kind in an interval and counts the repeats. Kinds beyond {@link #MAX_KINDS} share
+ * one counter. Thread-safe.
  */
 final class Refusals {
     static final int MAX_KINDS = 1_000;
-    /** Stands for all kinds that found no room. */
+    /** The counter shared by all kinds beyond the limit. */
     static final String OTHERS = "others";
 
     private Map<String, Integer> counts = new HashMap<>();
 
-    /** Counts a refusal; whether it is the first of its kind in this round. */
+    /** Counts a denial and returns whether it is the first of its kind in this interval. */
     synchronized boolean isFirst(String kind) {
         String counted = counts.size() < MAX_KINDS || counts.containsKey(kind) ? kind : OTHERS;
         return counts.merge(counted, 1, Integer::sum) == 1 && !counted.equals(OTHERS);
     }
 
-    /** Ends the round: tells how often each kind came again after the first time. */
+    /** Ends the interval and reports how often each kind was repeated. */
     void end(BiConsumer<String, Integer> again) {
         Map<String, Integer> ended;
         synchronized (this) {

@@ -1,5 +1,6 @@
 /**
- * Who was refused what, and who changed what: lines of the logger {@code io.braid.audit}, which a configuration of the log can send
- * to a file of their own. Read {@link io.braid.broker.audit.ChangeAudit} and {@link io.braid.broker.audit.AuditedAuthorizer}.
+ * The audit log of denied requests and administrative changes. It uses the logger {@code io.braid.audit}, which the
+ * logging configuration can send to a separate file. Start with {@link io.braid.broker.audit.ChangeAudit} and
+ * {@link io.braid.broker.audit.AuditedAuthorizer}.
  */
 package io.braid.broker.audit;

@@ -27,8 +27,8 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * AlterUserScramCredentials: gives users passwords and takes them away. A request may name a user once for each mechanism, as Kafka's brokers
- * with ZooKeeper allowed, and their documentation shows.
+ * Handles AlterUserScramCredentials, which sets and deletes passwords. A request may name a user once per mechanism, as
+ * ZooKeeper-based Kafka brokers allowed and as Kafka's documentation shows.
  */
 final class AlterUserScramCredentialsHandler
         implements AnsweringHandler<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
@@ -85,7 +85,7 @@ final class AlterUserScramCredentialsHandler
         return response(results);
     }
 
-    /** What is to become of one mechanism of a user. */
+    /** Computes the new credential for one mechanism of a user; an empty credential means deletion. */
     private interface Change {
         Map.Entry<ScramMechanism, Optional<ScramCredential>> make() throws RefusedException;
     }
@@ -106,7 +106,7 @@ final class AlterUserScramCredentialsHandler
             Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes,
             Change change) {
         if (results.containsKey(user) && !changes.containsKey(user)) {
-            return; // there was something wrong with it before
+            return; // An earlier change for this user was invalid.
         }
         try {
             Map.Entry<ScramMechanism, Optional<ScramCredential>> made = change.make();

@@ -20,8 +20,8 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * Answers the servers of PLAIN and SCRAM what they ask about one user. Who does not exist is treated like one whose password is wrong, with
- * as much work, so that nobody learns names here. Belongs to one login.
+ * Handles the callbacks of the PLAIN and SCRAM servers for one authentication attempt. An unknown user is treated like
+ * a wrong password and costs the same work, so that clients cannot discover user names.
  */
 final class Credentials implements AuthenticateCallbackHandler {
     private static final String USER_OPTION = "user_";
@@ -33,8 +33,10 @@ final class Credentials implements AuthenticateCallbackHandler {
     private volatile BooleanSupplier unchanged = () -> true;
 
     /**
-     * @param mechanism of the login; PLAIN uses the one that was set last
-     * @param options those of the JAAS configuration, where {@code user_NAME} is a password for PLAIN
+     * Creates the handler for one attempt.
+     *
+     * @param mechanism the SCRAM mechanism; PLAIN instead uses the credential that was set last
+     * @param options the JAAS options, where {@code user_NAME} defines a password for PLAIN
      */
     Credentials(Supplier<ClusterImage> image, ScramMechanism mechanism, Map<String, ?> options) {
         this.image = image;
@@ -42,7 +44,7 @@ final class Credentials implements AuthenticateCallbackHandler {
         this.options = options;
     }
 
-    /** Who tries to log in; "" as long as that is not known. */
+    /** Returns the name of the authenticating user, or an empty string if it is not known yet. */
     String user() {
         return user;
     }
@@ -97,7 +99,7 @@ final class Credentials implements AuthenticateCallbackHandler {
             byte[] salted = formatter.saltedPassword(new String(password), credential.salt(), credential.iterations());
             return MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JVM has these algorithms
+            throw new IllegalStateException(e); // Every JVM provides these algorithms.
         }
     }
 }

@@ -107,7 +107,7 @@ public final class DecoyCredentials {
             byte[] key = new ScramFormatter(mechanism).hash(hash(mac, "key", user));
             return new ScramCredential(salt, key, key, Integer.parseInt(shape[0]));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JVM has these algorithms
+            throw new IllegalStateException(e); // Every JVM provides these algorithms.
         }
     }
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
-/** DescribeUserScramCredentials: which users have passwords, for which mechanisms. */
+/** Handles DescribeUserScramCredentials, which lists the users and their SCRAM mechanisms. */
 final class DescribeUserScramCredentialsHandler
         implements AnsweringHandler<DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
 

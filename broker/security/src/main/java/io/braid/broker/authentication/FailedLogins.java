@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
  * #MAX_DELAYED_FAILURES} failures are within their delay, further attempts get no result at all. Thread-safe.
  */
 public final class FailedLogins {
-    /** The most failures of one user at one address whose delay has not ended. */
+    /** The maximum number of failures per user and address whose delay has not ended. */
     public static final int MAX_DELAYED_FAILURES = 32;
 
-    /** The most pairs of user and address in the table, which evicts the least recently used pair. */
+    /** The maximum number of user and address pairs in the table, which evicts the least recently used pair. */
     public static final int MAX_ENTRIES = 10_000;
 
     static final long MAX_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
@@ -36,7 +36,7 @@ public final class FailedLogins {
     }
 
     private static final class Failures {
-        /** The times at which the delays of the latest failures end; a ring. */
+        /** A ring buffer of the times at which the delays of the latest failures end. */
         final long[] dueNs = new long[MAX_DELAYED_FAILURES];
 
         int oldest;

@@ -17,11 +17,15 @@ final class FileSigningKeys implements SigningKeys {
 
     private final Path file;
 
-    /** @throws IOException if the file has no usable key */
+    /**
+     * Verifies that the file is usable.
+     *
+     * @throws IOException if the file has no usable key
+     */
     FileSigningKeys(Path file) throws IOException {
         this.file = file;
         if (read().stream().noneMatch(PublicJsonWebKey.class::isInstance)) {
-            throw new IOException("has no public key");
+            throw new IOException("contains no public key");
         }
     }
 
@@ -39,7 +43,7 @@ final class FileSigningKeys implements SigningKeys {
         try {
             return new JsonWebKeySet(TextFile.read(file)).getJsonWebKeys();
         } catch (JoseException | ClassCastException e) {
-            throw new IOException("is no JSON Web Key Set", e);
+            throw new IOException("is not a JSON Web Key Set", e);
         }
     }
 }

@@ -22,9 +22,9 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * Users that a cluster gets while it has none: without them nobody could log in to make the first. They come from a file with a line for each,
- * written as Kafka's tools write credentials: {@code admin=SCRAM-SHA-256=[password=...]}, or with what a server stores of a password.
- * Immutable.
+ * The users that are created in a cluster that has none, because otherwise nobody could authenticate to create the
+ * first user. They come from a file with one line per user, in the format of Kafka's tools:
+ * {@code admin=SCRAM-SHA-256=[password=...]}, or with the stored form of the credential. Immutable.
  */
 public final class InitialUsers {
     private static final Pattern CREDENTIAL = Pattern.compile("\\s*+,?+\\s*+(SCRAM-SHA-\\d+)=\\[([^]]*)]");
@@ -40,8 +40,8 @@ public final class InitialUsers {
     /**
      * Reads the file.
      *
-     * @param file "" for none
-     * @throws IOException with one line that says what is wrong
+     * @param file the path, or an empty string for no users
+     * @throws IOException with a one-line message that describes the problem
      */
     public static InitialUsers read(String file) throws IOException {
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users = new TreeMap<>();
@@ -56,13 +56,16 @@ public final class InitialUsers {
                 users.put(user, credentials(file, user, lines.getProperty(user).strip()));
             }
             if (users.isEmpty()) {
-                throw problem(file, "names no user");
+                throw problem(file, "the file defines no users");
             }
         }
         return new InitialUsers(users);
     }
 
-    /** The command that makes the users; empty when there are none to make, or the cluster has some. */
+    /**
+     * Returns the command that creates the users, or empty if there are none to create or the cluster already has
+     * users.
+     */
     public Optional<Command> missing(ClusterImage image) {
         return users.isEmpty() || !ScramUsers.all(image).isEmpty()
                 ? Optional.empty()
@@ -83,7 +86,7 @@ public final class InitialUsers {
             end = next.end();
         }
         if (credentials.isEmpty() || end < text.length()) {
-            throw problem(file, "the line of " + user + " must be " + user + "=SCRAM-SHA-256=[password=...]");
+            throw problem(file, "the line for " + user + " must have the form " + user + "=SCRAM-SHA-256=[password=...]");
         }
         return credentials;
     }
@@ -100,7 +103,7 @@ public final class InitialUsers {
         try {
             if (password.matches()) {
                 int iterations = password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1));
-                requireIterations(mechanism, iterations); // before hashing, whose time grows with them
+                requireIterations(mechanism, iterations); // Checked first, because the hashing time grows with the count.
                 return new ScramFormatter(mechanism).generateCredential(password.group(2), iterations);
             }
             ScramCredential stored = ScramCredentialUtils.credentialFromString(options);

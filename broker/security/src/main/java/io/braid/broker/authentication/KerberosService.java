@@ -22,8 +22,8 @@ import org.apache.kafka.common.security.kerberos.KerberosName;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 
 /**
- * The node as a service of a Kerberos realm: clients show tickets for it, which the JDK checks with the node's key. Thread-safe; close it
- * with the listener.
+ * The node's identity as a Kerberos service. Clients present service tickets, which the JDK verifies with the node's
+ * key. Thread-safe; close it together with the listener.
  */
 final class KerberosService implements AutoCloseable {
     private final LoginManager login;
@@ -39,10 +39,10 @@ final class KerberosService implements AutoCloseable {
     }
 
     /**
-     * Logs the node in. Blocks.
+     * Logs the node in to Kerberos. Blocks.
      *
-     * @param jaas names the service and its keytab
-     * @throws IOException with one line: the settings cannot be used, or nobody there knows the node
+     * @param jaas specifies the service principal and its keytab
+     * @throws IOException with a one-line message if the settings are invalid or the realm does not know the node
      */
     static KerberosService of(ListenerConfig config, JaasContext jaas) throws IOException {
         Map<String, Object> configs = config.forKafka(SaslConfigs.GSSAPI_MECHANISM);
@@ -60,20 +60,20 @@ final class KerberosService implements AutoCloseable {
             String principal = login.subject().getPrincipals(KerberosPrincipal.class).stream()
                     .map(KerberosPrincipal::getName)
                     .findFirst()
-                    .orElseThrow(() -> new LoginException("the login gives no Kerberos principal"));
+                    .orElseThrow(() -> new LoginException("the login produced no Kerberos principal"));
             return new KerberosService(login, KerberosName.parse(principal), configs, users);
         } catch (LoginException | KafkaException | IllegalArgumentException e) {
             if (login != null) {
                 login.release();
             }
             throw new IOException(
-                    config.problem(SaslKeys.JAAS, "does not log the node in by Kerberos: " + e.getMessage())
+                    config.problem(SaslKeys.JAAS, "the Kerberos login of the node failed: " + e.getMessage())
                             .message(),
                     e);
         }
     }
 
-    /** "" where the machine has none. */
+    /** Returns the machine's default realm, or an empty string if it has none. */
     private static String defaultRealm() {
         try {
             return new KerberosPrincipal("any", KerberosPrincipal.KRB_NT_PRINCIPAL).getRealm();
@@ -82,7 +82,7 @@ final class KerberosService implements AutoCloseable {
         }
     }
 
-    /** Begins the login of a client. */
+    /** Creates the SASL server for one client. */
     SaslServer newServer() throws SaslException {
         SaslServerCallbackHandler answers = new SaslServerCallbackHandler();
         answers.configure(configs, SaslConfigs.GSSAPI_MECHANISM, List.of());
@@ -98,7 +98,7 @@ final class KerberosService implements AutoCloseable {
                                     answers));
             return new Named(server);
         } catch (CompletionException e) {
-            throw new SaslException("no server for " + name + ": " + e.getCause(), e.getCause());
+            throw new SaslException("cannot create a SASL server for " + name + ": " + e.getCause(), e.getCause());
         }
     }
 
@@ -107,7 +107,7 @@ final class KerberosService implements AutoCloseable {
         login.release();
     }
 
-    /** The same server, to which a client is the user that the rules make of its principal. */
+    /** Wraps a SASL server and maps the client's Kerberos principal to a user name. */
     private final class Named implements SaslServer {
         private final SaslServer server;
 
@@ -133,7 +133,7 @@ final class KerberosService implements AutoCloseable {
             try {
                 return users.shortName(KerberosName.parse(server.getAuthorizationID()));
             } catch (IOException | IllegalArgumentException e) {
-                throw new SaslException("no user for " + server.getAuthorizationID() + ": " + e.getMessage(), e);
+                throw new SaslException("cannot map " + server.getAuthorizationID() + " to a user name: " + e.getMessage(), e);
             }
         }
 
@@ -147,7 +147,7 @@ final class KerberosService implements AutoCloseable {
             try {
                 return user();
             } catch (SaslException e) {
-                throw new IllegalStateException(e); // it was looked at when the login was complete
+                throw new IllegalStateException(e); // The mapping was already checked when authentication completed.
             }
         }
 

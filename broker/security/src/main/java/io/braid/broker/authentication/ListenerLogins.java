@@ -23,19 +23,19 @@ import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 
-/** By which mechanisms clients of one listener log in, and what checks each. Thread-safe. */
+/** The SASL mechanisms of one listener and the servers that implement them. Thread-safe. */
 public final class ListenerLogins implements AutoCloseable {
 
-    /** Begins one login. */
+    /** Starts authentication attempts with one mechanism. */
     @FunctionalInterface
     private interface Mechanism {
         Attempt begin() throws SaslException;
     }
 
     /**
-     * One login that has begun.
+     * An authentication attempt in progress.
      *
-     * @param user who tries, for the log; "" where it is not known
+     * @param user the user name for the log; empty if it is not known
      * @param unchanged whether the user still has the credentials that the server checked
      */
     record Attempt(SaslServer server, Supplier<String> user, BooleanSupplier unchanged) {
@@ -67,36 +67,36 @@ public final class ListenerLogins implements AutoCloseable {
     }
 
     /**
-     * The logins of a listener that has SASL.
+     * Creates the mechanisms of a SASL listener.
      *
-     * @param image the newest
-     * @throws IOException with one line for a setting that cannot be used
+     * @param image supplies the latest metadata image
+     * @throws IOException with a one-line message if a setting is invalid
      */
     public static ListenerLogins of(ListenerConfig config, Supplier<ClusterImage> image) throws IOException {
         return new ListenerLogins(config, image);
     }
 
-    /** The mechanisms as clients are told of them. */
+    /** Returns the mechanisms that are offered to clients. */
     List<String> offered() {
         return config.get(SaslKeys.MECHANISMS);
     }
 
-    /** Passwords for PLAIN that are in the node's file, as its module has them. */
+    /** Returns the JAAS options of PLAIN, which hold the passwords from the node's configuration. */
     Map<String, Object> plainOptions() {
         return plainOptions;
     }
 
-    /** How long a login by the mechanism lasts; 0 for as long as the connection. */
+    /** Returns the maximum session lifetime for the mechanism, or 0 if there is no limit. */
     long maxSessionMs(String mechanism) {
         return config.get(SaslKeys.MAX_REAUTH_MS, mechanism);
     }
 
-    /** The largest message of a mechanism, also during re-authentication. */
+    /** Returns the maximum size of a SASL message, which also applies to re-authentication. */
     int maxMessageBytes() {
         return config.get(SaslKeys.MAX_RECEIVE_SIZE);
     }
 
-    /** @param mechanism one that is offered */
+    /** Starts an attempt with one of the offered mechanisms. */
     Attempt begin(String mechanism) throws SaslException {
         return mechanisms.get(mechanism).begin();
     }
@@ -137,7 +137,7 @@ public final class ListenerLogins implements AutoCloseable {
         JaasContext jaas = context(SaslConfigs.GSSAPI_MECHANISM)
                 .orElseThrow(() -> new IOException(config.problem(
                                 SaslKeys.JAAS,
-                                "is not set for gssapi, and without a key of its own the node can check no ticket")
+                                "is required for gssapi, because the node needs its own key to verify tickets")
                         .message()));
         KerberosService service = KerberosService.of(config, jaas);
         kerberos = Optional.of(service);
@@ -153,7 +153,7 @@ public final class ListenerLogins implements AutoCloseable {
         tokens.ifPresent(TokenValidator::close);
     }
 
-    /** Tokens are always checked against keys: Kafka's default, which takes unsigned ones, would let in whoever writes one. */
+    /** Always verifies token signatures. Kafka's default accepts unsigned tokens, which anyone can forge. */
     private Mechanism oauthBearer() throws IOException {
         Map<String, Object> options = new HashMap<>();
         jaas("OAUTHBEARER").forEach(entry -> options.putAll(entry.getOptions()));
@@ -169,7 +169,7 @@ public final class ListenerLogins implements AutoCloseable {
         return context(mechanism).map(JaasContext::configurationEntries).orElse(List.of());
     }
 
-    /** What is configured for a mechanism; empty if that is nothing. */
+    /** Returns the JAAS configuration of a mechanism, or empty if there is none. */
     private Optional<JaasContext> context(String mechanism) throws IOException {
         Map<String, Object> settings = config.forKafka(mechanism);
         Object jaas = settings.get(SaslConfigs.SASL_JAAS_CONFIG);
@@ -182,7 +182,7 @@ public final class ListenerLogins implements AutoCloseable {
                     new ListenerName(config.listener().name()), mechanism, settings));
         } catch (KafkaException | IllegalArgumentException e) {
             throw new IOException(
-                    config.problem(SaslKeys.JAAS, "cannot be used: " + innermost(e))
+                    config.problem(SaslKeys.JAAS, "is invalid: " + innermost(e))
                             .message(),
                     e);
         }

@@ -8,14 +8,21 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 
-/** A login of one connection, from the choice of the mechanism on. Its steps come one after the other; thread-safe. */
+/**
+ * One authentication exchange on a connection, starting with the choice of mechanism. Its steps run sequentially.
+ * Thread-safe.
+ */
 final class Login {
     private final String mechanism;
     private final ListenerLogins.Attempt attempt;
     private final Optional<String> before;
     private boolean failed;
 
-    /** @param before the mechanism of the last login, if the client is logged in */
+    /**
+     * Starts an exchange.
+     *
+     * @param before the mechanism of the previous authentication, if the client is re-authenticating
+     */
     Login(String mechanism, ListenerLogins.Attempt attempt, Optional<String> before) {
         this.mechanism = mechanism;
         this.attempt = attempt;
@@ -26,24 +33,24 @@ final class Login {
         return mechanism;
     }
 
-    /** Who tries; "" while that is not known. */
+    /** Returns the name of the authenticating user, or an empty string if it is not known yet. */
     String user() {
         return attempt.user().get();
     }
 
     /**
-     * Takes a message of the client.
+     * Processes a message from the client.
      *
-     * @return the answer
-     * @throws SaslException the client is not who it says, or breaks the rules of the mechanism
+     * @return the response
+     * @throws SaslException if the credentials are invalid or the client violates the mechanism's protocol
      * @throws KeysPendingException if the same message must be evaluated again later
      */
     synchronized byte[] evaluate(byte[] token) throws SaslException {
         if (before.isPresent() && !before.get().equals(mechanism)) {
-            throw new SaslException("the client logged in by " + before.get() + " before, and comes again by another");
+            throw new SaslException("the client authenticated with " + before.get() + " and cannot re-authenticate with another mechanism");
         }
-        if (failed || isComplete()) { // or a client could change its principal without a new handshake
-            throw new SaslException("the client sent a message after the end of the authentication");
+        if (failed || isComplete()) { // Otherwise a client could change its principal without a new handshake.
+            throw new SaslException("the client sent a message after authentication had ended");
         }
         failed = true;
         try {
@@ -56,7 +63,7 @@ final class Login {
             throw e;
         } catch (AuthenticationException e) {
             throw e;
-        } catch (RuntimeException | StackOverflowError e) { // parsers in libraries, on malformed input
+        } catch (RuntimeException | StackOverflowError e) { // Library parsers throw these on malformed input.
             throw new SaslException("malformed message: " + e, e);
         }
     }
@@ -70,18 +77,21 @@ final class Login {
         return attempt.server().isComplete();
     }
 
-    /** Who the client is, which may not change while the connection lives. */
+    /** Returns the client's principal, which must not change during the lifetime of the connection. */
     synchronized Principal principal(ConnectionState connection) {
         Principal principal =
                 new Principal(Principal.ANONYMOUS.type(), attempt.server().getAuthorizationID());
         SaslLimits.checkUser(principal.name());
         if (before.isPresent() && !connection.principal().equals(principal)) {
-            throw new SaslAuthenticationException("the client was " + connection.principal() + " before");
+            throw new SaslAuthenticationException("the client previously authenticated as " + connection.principal());
         }
         return principal;
     }
 
-    /** How long the login lasts: as its credentials do, and at most so long; -1 for as long as the connection. */
+    /**
+     * Returns the session lifetime, which is the remaining lifetime of the credentials capped at {@code maxMs}, or -1
+     * if there is no limit.
+     */
     synchronized long sessionMs(long maxMs) {
         Object endMs = attempt.server()
                 .getNegotiatedProperty(SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);

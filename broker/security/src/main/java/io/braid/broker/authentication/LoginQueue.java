@@ -14,7 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
  * one password hash per login, and one address can fill only half of the queue. Thread-safe.
  */
 public final class LoginQueue {
-    /** The total size of the waiting messages. */
+    /** The maximum total size of the queued messages. */
     public static final int MAX_BYTES = 8 << 20;
 
     /** The share of one client address. */
@@ -42,12 +42,20 @@ public final class LoginQueue {
 
     private int bytes;
 
-    /** @param threads receives one task per check, so its queue needs no limit */
+    /**
+     * Creates an empty queue.
+     *
+     * @param threads receives one task per check, so its queue needs no limit
+     */
     LoginQueue(Executor threads) {
         this.threads = threads;
     }
 
-    /** @throws RejectedExecutionException if the queue or the share of the address is full */
+    /**
+     * Queues a check.
+     *
+     * @throws RejectedExecutionException if the queue or the share of the address is full
+     */
     void submit(InetAddress from, int messageBytes, Runnable action) {
         submitAfter(CompletableFuture.completedFuture(null), from, messageBytes, action);
     }

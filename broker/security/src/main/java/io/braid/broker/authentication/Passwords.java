@@ -53,7 +53,11 @@ public final class Passwords {
                 }
             };
 
-    /** @param jaasOptions the options of PLAIN, which may define additional users */
+    /**
+     * Creates a checker with an empty cache.
+     *
+     * @param jaasOptions the options of PLAIN, which may define additional users
+     */
     Passwords(Supplier<ClusterImage> image, Map<String, ?> jaasOptions, FailedLogins failures, LoginQueue queue) {
         this.image = image;
         this.jaasOptions = jaasOptions;
@@ -152,7 +156,7 @@ public final class Passwords {
             mac.init(new SecretKeySpec(secret, HMAC));
             return ByteBuffer.wrap(mac.doFinal(message));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JVM has it
+            throw new IllegalStateException(e); // Every JVM provides this algorithm.
         }
     }
 }

@@ -23,16 +23,16 @@ import org.slf4j.LoggerFactory;
  * last keys while the server is unreachable. Thread-safe.
  */
 public final class RemoteSigningKeys implements SigningKeys {
-    /** The shortest time from one fetch to the next that a token can cause. */
+    /** The minimum interval between fetches that tokens can trigger. */
     public static final int MIN_REFRESH_INTERVAL_MS = 1000;
 
-    /** The longest time that a login waits for keys; also the connect and read timeout. */
+    /** The maximum time that a login waits for keys; also the connect and read timeout. */
     private static final int TIMEOUT_MS = 10_000;
 
     private static final int MAX_RESPONSE_CHARS = 512 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(RemoteSigningKeys.class);
 
-    /** The time between successful fetches, and the first and the longest backoff after a failure. */
+    /** The interval between successful fetches, and the initial and maximum backoff after a failure. */
     record Schedule(long refreshMs, long backoffMs, long maxBackoffMs) {}
 
     private final URL url;

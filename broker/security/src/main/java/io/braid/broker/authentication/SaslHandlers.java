@@ -32,13 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SaslHandshake, by which a client chooses a mechanism, and SaslAuthenticate, which carries the mechanism's messages; first for a login, and
- * again before the session ends (KIP-368). Thread-safe.
+ * Handles SaslHandshake, in which a client chooses a mechanism, and SaslAuthenticate, which carries the mechanism's
+ * messages. Clients use them to authenticate, and to re-authenticate before the session expires (KIP-368). Thread-safe.
  */
 public final class SaslHandlers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SaslHandlers.class);
 
-    /** From here on a mechanism's messages come in requests, and not between them. */
+    /** From this version on, SASL messages are wrapped in SaslAuthenticate requests instead of being sent raw. */
     private static final int FIRST_HANDSHAKE_WITH_REQUESTS = 1;
 
     private final Map<String, ListenerLogins> listeners;
@@ -49,7 +49,11 @@ public final class SaslHandlers implements AutoCloseable {
     private final LoginQueue queue;
     private final Passwords passwords;
 
-    /** @param listeners by name, those that have SASL */
+    /**
+     * Creates the handlers.
+     *
+     * @param listeners the SASL listeners by name
+     */
     private SaslHandlers(
             Map<String, ListenerLogins> listeners,
             long failureDelayMs,
@@ -74,9 +78,9 @@ public final class SaslHandlers implements AutoCloseable {
     }
 
     /**
-     * The logins of all listeners that have them.
+     * Creates the handlers for all SASL listeners.
      *
-     * @throws IOException with one line for a setting that cannot be used
+     * @throws IOException with a one-line message if a setting is invalid
      */
     public static SaslHandlers of(NodeConfig config, MetadataSource metadata, Authorizer authorizer)
             throws IOException {
@@ -90,13 +94,13 @@ public final class SaslHandlers implements AutoCloseable {
         return new SaslHandlers(listeners, config.values().get(SaslKeys.FAILURE_DELAY_MS), metadata, authorizer);
     }
 
-    /** For those who log in without a connection of Kafka's protocol. */
+    /** Returns the password checker for clients that do not use the Kafka protocol. */
     public Passwords passwords() {
         return passwords;
     }
 
     public void addTo(HandlerTable.Builder builder) {
-        builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake); // librdkafka logs in only where all versions are listed
+        builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake); // librdkafka authenticates only if all versions are advertised.
         builder.kafka(ApiKeys.SASL_AUTHENTICATE, this::authenticate);
         builder.kafka(
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(metadata, authorizer));
@@ -120,7 +124,7 @@ public final class SaslHandlers implements AutoCloseable {
         String mechanism = ((SaslHandshakeRequestData) request.body()).mechanism();
         if (!logins.offered().contains(mechanism)) {
             LOG.warn(
-                    "event=login_refused listener={} from={} reason=\"the client wants another mechanism than {}\"",
+                    "event=login_refused listener={} from={} reason=\"the client requested a mechanism other than {}\"",
                     request.listener(),
                     request.remoteAddress().getAddress().getHostAddress(),
                     logins.offered());
@@ -132,7 +136,7 @@ public final class SaslHandlers implements AutoCloseable {
             ConnectionState connection = request.connection();
             Optional<Login> before = connection.get(Login.class).filter(login -> connection.loggedIn());
             if (before.isPresent() && request.apiVersion() < FIRST_HANDSHAKE_WITH_REQUESTS) {
-                request.close("the client would log in again without requests");
+                request.close("re-authentication requires SaslHandshake version 1 or later");
                 return;
             }
             connection.put(new Login(mechanism, logins.begin(mechanism), before.map(Login::mechanism)));
@@ -142,7 +146,7 @@ public final class SaslHandlers implements AutoCloseable {
             request.reply(response);
         } catch (SaslException e) {
             LOG.error("event=login_not_begun {} mechanism={}", request.connection(), mechanism, e);
-            request.close("no login by " + mechanism + ": " + e.getMessage());
+            request.close("cannot start authentication with " + mechanism + ": " + e.getMessage());
         }
     }
 
@@ -152,7 +156,7 @@ public final class SaslHandlers implements AutoCloseable {
             request.connection().closeWhenAnswered();
             request.reply(new SaslAuthenticateResponseData()
                     .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
-                    .setErrorMessage("SaslHandshake comes first"));
+                    .setErrorMessage("SaslAuthenticate must be preceded by SaslHandshake"));
             return;
         }
         byte[] token = ((SaslAuthenticateRequestData) request.body()).authBytes();
@@ -197,7 +201,7 @@ public final class SaslHandlers implements AutoCloseable {
             refuse(request, login, e, startNs);
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error("event=login_failed {} mechanism={}", connection, login.mechanism(), e);
-            request.close("a login failed by a fault of the broker");
+            request.close("authentication failed because of an internal broker error");
         }
     }
 
@@ -213,7 +217,7 @@ public final class SaslHandlers implements AutoCloseable {
         request.reply(response.setSessionLifetimeMs(Math.max(0, sessionMs)));
     }
 
-    /** What is wrong stands in the log; the client learns as little as whoever guesses. */
+    /** Rejects the client. The cause is only logged, so that the response does not help password guessing. */
     private void refuse(RequestContext request, Login login, Exception cause, long startNs) {
         LOG.warn(
                 "event=login_failed listener={} from={} mechanism={} user=\"{}\" reason=\"{}\"",
@@ -231,16 +235,16 @@ public final class SaslHandlers implements AutoCloseable {
     }
 
     private static String told(Login login, Exception cause) {
-        // The server of PLAIN wraps the exceptions of its callback.
+        // The PLAIN server wraps the exceptions from its callback.
         if (cause.getCause() instanceof ExplainedFailureException wrapped) {
             return told(login, wrapped);
         }
         if (cause instanceof ExplainedFailureException) {
             return "Authentication failed: " + cause.getMessage();
         }
-        // That is found out before the password is looked at, so it helps nobody to guess.
+        // The nonce is checked before the password, so this message does not help password guessing.
         return String.valueOf(cause.getMessage()).contains("client nonce")
-                ? "This client makes a mistake in SCRAM, as librdkafka before 2.6.1 does: take a newer one, or PLAIN over TLS"
+                ? "This client has a SCRAM bug, like librdkafka before 2.6.1. Upgrade the client, or use PLAIN" + " over TLS"
                 : "Authentication failed due to invalid credentials with SASL mechanism " + login.mechanism();
     }
 
@@ -261,7 +265,7 @@ public final class SaslHandlers implements AutoCloseable {
         try {
             var unused = request.connection().eventLoop().schedule(action, delayNs, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            request.close("the node stops");
+            request.close("the node is shutting down");
         }
     }
 

@@ -10,22 +10,25 @@ import org.jose4j.base64url.Base64Url;
  * once per extension, and jose4j recurses once per level of JSON when it formats an error. Stateless.
  */
 public final class SaslLimits {
-    /** The longest user name, in UTF-8, for every mechanism. */
+    /** The maximum length of a user name in UTF-8, for every mechanism. */
     public static final int MAX_USER_BYTES = 512;
 
-    /** The largest SCRAM message. The node keeps the first message until the client sends the second. */
+    /** The maximum size of a SCRAM message. The node keeps the first message until the client sends the second. */
     public static final int MAX_SCRAM_BYTES = 4096;
 
-    /** The most extensions in a SCRAM or OAUTHBEARER message. */
+    /** The maximum number of extensions in a SCRAM or OAUTHBEARER message. */
     public static final int MAX_EXTENSIONS = 64;
 
-    /** The deepest nesting of JSON in the header and the claims of a token. */
+    /** The maximum JSON nesting depth in the header and the claims of a token. */
     public static final int MAX_TOKEN_DEPTH = 32;
 
-    /** The longest salt of a new SCRAM credential. */
+    /** The maximum salt length of a new SCRAM credential. */
     public static final int MAX_SALT_BYTES = 1024;
 
-    /** The most iterations of a new SCRAM credential, as in Kafka. A PLAIN or HTTP login computes all of them. */
+    /**
+     * The maximum iteration count of a new SCRAM credential, as in Kafka. A PLAIN or HTTP login computes all
+     * iterations.
+     */
     public static final int MAX_ITERATIONS = 16_384;
 
     /** Channel binding flag, authorization id, user name and nonce. */
@@ -66,12 +69,20 @@ public final class SaslLimits {
         checkUser(name.replace("=2C", ",").replace("=3D", "="));
     }
 
-    /** @throws ExplainedFailureException if the name is too long */
+    /**
+     * Checks the length of a user name.
+     *
+     * @throws ExplainedFailureException if the name is too long
+     */
     static void checkUser(String name) {
         require("the length of the user name in bytes", name.getBytes(StandardCharsets.UTF_8).length, MAX_USER_BYTES);
     }
 
-    /** @throws ExplainedFailureException unless the token has three parts, of which two are JSON of limited depth */
+    /**
+     * Checks the structure of a token.
+     *
+     * @throws ExplainedFailureException unless the token has three parts, of which two are JSON of limited depth
+     */
     static void checkToken(String token) {
         String[] parts = token.split("\\.", 4);
         if (parts.length != 3) {
@@ -82,7 +93,7 @@ public final class SaslLimits {
     }
 
     private static void checkJson(String json) {
-        if (!json.stripLeading().startsWith("{")) { // such as another token, whose depth would go unchecked
+        if (!json.stripLeading().startsWith("{")) { // The part could be a nested token, whose depth would go unchecked.
             throw new ExplainedFailureException("the header and the claims of a token must be JSON objects");
         }
         int depth = 0;
@@ -103,10 +114,14 @@ public final class SaslLimits {
                 depth--;
             }
         }
-        require("the depth of JSON in the token", deepest, MAX_TOKEN_DEPTH);
+        require("the JSON nesting depth of the token", deepest, MAX_TOKEN_DEPTH);
     }
 
-    /** @throws ExplainedFailureException if the value exceeds the limit */
+    /**
+     * Checks a value against a limit.
+     *
+     * @throws ExplainedFailureException if the value exceeds the limit
+     */
     static void require(String what, long value, int limit) {
         if (value > limit) {
             throw new ExplainedFailureException(what + " is " + value + ", which exceeds the limit of " + limit);

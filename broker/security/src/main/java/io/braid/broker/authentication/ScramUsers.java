@@ -19,11 +19,12 @@ import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * The users of a cluster who log in by name and password. The metadata holds them as configs of a resource of their own: the name is the
- * user's, a key is a mechanism, its value is what SCRAM lets a server know of a password. Stateless.
+ * The users of a cluster that authenticate with a password. The metadata stores them as configs of a dedicated resource
+ * type: the resource name is the user name, each key is a mechanism, and each value is a stored SCRAM credential.
+ * Stateless.
  */
 public final class ScramUsers {
-    /** Kafka has no resource of this type, so no request for configs can name one. */
+    /** Kafka has no resource of this type, so config requests cannot access it. */
     static final byte RESOURCE = 127;
 
     /**
@@ -36,7 +37,7 @@ public final class ScramUsers {
 
     private ScramUsers() {}
 
-    /** What is known of a user's password; empty for who has none for this mechanism. */
+    /** Returns the user's stored credential for the mechanism, or empty if there is none. */
     static Optional<ScramCredential> credential(ClusterImage image, String user, ScramMechanism mechanism) {
         return Optional.ofNullable(image.config(RESOURCE, user).get(mechanism.mechanismName()))
                 .map(ScramCredentialUtils::credentialFromString);
@@ -63,7 +64,7 @@ public final class ScramUsers {
                 .orElse(ScramMechanism.SCRAM_SHA_256);
     }
 
-    /** All users with the iterations of each of their mechanisms. */
+    /** Returns all users with the iteration count of each of their mechanisms. */
     static SortedMap<String, Map<ScramMechanism, Integer>> all(ClusterImage image) {
         SortedMap<String, Map<ScramMechanism, Integer>> users = new TreeMap<>();
         image.forEachConfig(config -> {
@@ -74,7 +75,7 @@ public final class ScramUsers {
         return users;
     }
 
-    /** The iterations of each mechanism of a user; none for an unknown one. */
+    /** Returns the iteration count of each of the user's mechanisms; empty for an unknown user. */
     static Map<ScramMechanism, Integer> mechanisms(ClusterImage image, String user) {
         Map<ScramMechanism, Integer> mechanisms = new TreeMap<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {
@@ -83,7 +84,10 @@ public final class ScramUsers {
         return mechanisms;
     }
 
-    /** Sets some mechanisms of users and deletes others, which are empty. The first items of the result are the users. */
+    /**
+     * Returns the command that sets the present credentials and deletes the empty ones. The first items of its result
+     * correspond to the users.
+     */
     static Command alter(ClusterImage image, Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
         List<ConfigChange> changes = new ArrayList<>();
         List<Map.Entry<ScramMechanism, ScramCredential>> added = new ArrayList<>();

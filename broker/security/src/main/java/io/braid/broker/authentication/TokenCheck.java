@@ -22,8 +22,8 @@ import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.lang.UnresolvableKeyException;
 
 /**
- * Answers the server of OAUTHBEARER whether a token is good. Kafka's own class says no more than that it is not, and not whose it is.
- * Belongs to one login.
+ * Validates the token for the OAUTHBEARER server in one authentication attempt. Unlike Kafka's callback handler, it
+ * reports why a token is invalid and which user it names.
  */
 final class TokenCheck implements AuthenticateCallbackHandler {
     private static final JwtConsumer READER = new JwtConsumerBuilder()
@@ -40,7 +40,7 @@ final class TokenCheck implements AuthenticateCallbackHandler {
         this.validator = validator;
     }
 
-    /** Who the token says that the client is, be it true or not; "" as long as that is not known. */
+    /** Returns the unverified user name from the token, or an empty string if it is not known yet. */
     String user() {
         return user;
     }
@@ -74,7 +74,7 @@ final class TokenCheck implements AuthenticateCallbackHandler {
             if (e.getCause() instanceof UnresolvableKeyException || e.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)) {
                 onUnknownKey();
             }
-            // The library quotes the token, with which somebody may still log in elsewhere.
+            // The library quotes the token, which may still be valid for another service.
             throw new SaslAuthenticationException(reason(e).replace(token, "..."));
         } catch (MalformedClaimException e) {
             throw new SaslAuthenticationException(e.getMessage());
@@ -102,7 +102,7 @@ final class TokenCheck implements AuthenticateCallbackHandler {
                     ? name
                     : "";
         } catch (InvalidJwtException e) {
-            return ""; // the check says what is wrong with it
+            return ""; // Validation reports the problem.
         }
     }
 

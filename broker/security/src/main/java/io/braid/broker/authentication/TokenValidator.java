@@ -43,18 +43,18 @@ final class TokenValidator implements AutoCloseable {
     private final String scopeClaim;
 
     /**
-     * Does not wait for a JWKS server.
+     * Creates the validator without waiting for the JWKS server.
      *
      * @param jaasOptions may configure TLS to the JWKS server
-     * @throws IOException with one line for a setting that cannot be used
+     * @throws IOException with a one-line message if a setting is invalid
      */
     TokenValidator(ListenerConfig config, Map<String, Object> jaasOptions) throws IOException {
         String url = config.get(SaslKeys.JWKS_URL, MECHANISM);
         String issuer = config.get(SaslKeys.ISSUER, MECHANISM);
         List<String> audience = config.get(SaslKeys.AUDIENCE, MECHANISM);
-        require(config, !url.isEmpty(), SaslKeys.JWKS_URL, "without keys no token can be checked");
-        require(config, !issuer.isEmpty(), SaslKeys.ISSUER, "whoever has a key there could make tokens");
-        require(config, !audience.isEmpty(), SaslKeys.AUDIENCE, "tokens for anything else would be taken");
+        require(config, !url.isEmpty(), SaslKeys.JWKS_URL, "tokens cannot be verified without keys");
+        require(config, !issuer.isEmpty(), SaslKeys.ISSUER, "any holder of a key in the key set could issue tokens");
+        require(config, !audience.isEmpty(), SaslKeys.AUDIENCE, "tokens for other services would be accepted");
         userClaim = config.get(SaslKeys.SUBJECT_CLAIM, MECHANISM);
         scopeClaim = config.get(SaslKeys.SCOPE_CLAIM, MECHANISM);
         try {
@@ -79,7 +79,7 @@ final class TokenValidator implements AutoCloseable {
             throws IOException {
         if (!given) {
             throw new IOException(
-                    config.problem(key, "is not set, and " + otherwise).message());
+                    config.problem(key, "is not set, so " + otherwise).message());
         }
     }
 
@@ -92,7 +92,7 @@ final class TokenValidator implements AutoCloseable {
                 return new FileSigningKeys(Path.of(uri.getPath()));
             }
             if (!Set.of("http", "https").contains(scheme) || uri.getAuthority() == null) {
-                throw new IOException("must begin with https:// or file://");
+                throw new IOException("must start with https:// or file://");
             }
             URL url = uri.toURL();
             JaasOptionsUtils tls = new JaasOptionsUtils(jaasOptions);
@@ -106,9 +106,9 @@ final class TokenValidator implements AutoCloseable {
                             config.get(SaslKeys.JWKS_RETRY_MS, MECHANISM),
                             config.get(SaslKeys.JWKS_RETRY_MAX_MS, MECHANISM)));
         } catch (URISyntaxException e) {
-            throw new IOException("is no address: " + e.getReason(), e);
+            throw new IOException("is not a valid URL: " + e.getReason(), e);
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new IOException("cannot be used: " + ListenerLogins.innermost(e), e);
+            throw new IOException("is invalid: " + ListenerLogins.innermost(e), e);
         }
     }
 
@@ -126,7 +126,7 @@ final class TokenValidator implements AutoCloseable {
         return keys.refresh();
     }
 
-    /** @param token has passed {@link SaslLimits#checkToken} */
+    /** Validates a token that has passed {@link SaslLimits#checkToken}. */
     OAuthBearerToken validate(String token) throws InvalidJwtException, MalformedClaimException {
         JwtClaims claims = consumer.processToClaims(token);
         String user = claims.getStringClaimValue(userClaim);

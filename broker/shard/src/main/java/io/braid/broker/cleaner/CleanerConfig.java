@@ -7,8 +7,8 @@ import io.braid.log.compact.CompactionLimits;
 /**
  * Settings of the log cleaner.
  *
- * @param backoffMs between two rounds through the shards
- * @param bytesPerSecond read and written at most
+ * @param backoffMs the pause between two scans of all shards
+ * @param bytesPerSecond the limit on reads and writes combined
  */
 public record CleanerConfig(boolean enabled, long backoffMs, double bytesPerSecond, CompactionLimits limits) {
     public static CleanerConfig of(ConfigValues values) {

@@ -2,14 +2,17 @@ package io.braid.broker.cleaner;
 
 import io.braid.log.compact.CompactionResult;
 
-/** What the cleaner does, for metrics. Called by its thread. */
+/** Receives the cleaner's events for metrics. Called on the cleaner thread. */
 public interface CleanerEvents {
-    /** A shard was looked at, and what was due compacted, in {@code nanos}. */
+    /** Called after a shard was scanned and its eligible partitions were compacted, which took {@code nanos}. */
     void onScanned(int shard, CompactionResult result, long nanos);
 
-    /** A pass failed; the next round tries again. */
+    /** Called when a pass fails. The next round retries it. */
     void onFailed(int shard);
 
-    /** All shards were looked at; {@code maxDirtyRatio} is the greatest of their partitions, before they were compacted. */
+    /**
+     * Called after all shards were scanned. {@code maxDirtyRatio} is the highest dirty ratio of any partition before
+     * compaction.
+     */
     void onRound(double maxDirtyRatio, long nowMs);
 }

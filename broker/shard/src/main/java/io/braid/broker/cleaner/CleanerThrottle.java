@@ -5,8 +5,8 @@ import java.io.InterruptedIOException;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the rate of passes by pausing them, and ends them when the cleaner stops. Used by the cleaner's thread; the rate may
- * change at any time.
+ * Throttles compaction passes by pausing them, and aborts them when the cleaner stops. Used by the cleaner thread; any
+ * thread may change the rate.
  */
 final class CleanerThrottle implements CompactionBudget {
     private static final long LEAST_PAUSE_NANOS = 5_000_000;
@@ -15,10 +15,10 @@ final class CleanerThrottle implements CompactionBudget {
     private volatile double bytesPerSecond;
     private final LongSupplier nanoTime;
     private final Pause pause;
-    /** When what was spent so far is paid for. */
+    /** The time at which the bytes spent so far are within the rate limit. */
     private long paidNanos;
 
-    /** Waits, but not beyond the cleaner's stop. */
+    /** A sleep that ends early when the cleaner stops. */
     interface Pause {
         /** Returns whether the cleaner is stopping. */
         boolean nanos(long nanos) throws InterruptedException;
@@ -31,7 +31,7 @@ final class CleanerThrottle implements CompactionBudget {
         this.paidNanos = nanoTime.getAsLong();
     }
 
-    /** Another rate from now on. Any thread. */
+    /** Changes the rate limit. May be called from any thread. */
     void rate(double newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;
     }

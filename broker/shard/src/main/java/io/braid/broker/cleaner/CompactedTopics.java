@@ -9,7 +9,10 @@ import io.braid.log.compact.TopicCompaction;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** The compaction of topics as one image has it. Internal topics bound themselves. Immutable. */
+/**
+ * The compaction settings of the topics in one metadata image. Internal topics are excluded because they limit their
+ * own size. Immutable.
+ */
 public final class CompactedTopics implements CompactionPolicy {
     private final ClusterImage image;
     private final TopicSettingsCache settings;

@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes round the shards and compacts what is due, one pass at a time on the node. A pass reads an immutable view of a log and writes
- * new files beside; only the handing over of its result runs on the shard's thread. {@link #start} and {@link #close} are called by
- * the thread that starts and stops the node.
+ * Scans the shards in turn and compacts eligible partitions, one pass at a time per node. A pass reads an immutable
+ * snapshot of a log and writes new files alongside it; only the result is installed on the shard thread. {@link #start}
+ * and {@link #close} are called by the thread that starts and stops the node.
  */
 public final class LogCleaner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
     private static final long ANSWER_TIMEOUT_MS = 5000;
 
-    /** First pause before shards are looked at again that have more to do soon; each is twice the one before. */
+    /** The initial backoff before shards with pending work are scanned again. It doubles with each retry. */
     private static final long AGAIN_MS = 50;
 
     private static final long AGAIN_MAX_MS = 1000;
@@ -44,7 +44,11 @@ public final class LogCleaner implements AutoCloseable {
 
     private final Thread thread = new Thread(this::run, "braid-log-cleaner");
 
-    /** @param policies gives the topics' settings as they are now */
+    /**
+     * Creates a cleaner that is not yet started.
+     *
+     * @param policies supplies the current topic settings
+     */
     public LogCleaner(
             CleanerConfig config, Shards shards, Supplier<? extends CompactionPolicy> policies, CleanerEvents events) {
         this.config = config;
@@ -62,7 +66,10 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /** Other settings from the next pass on; whether there is a cleaner stays. Any thread. */
+    /**
+     * Applies new settings from the next pass on, but does not enable or disable the cleaner. May be called from any
+     * thread.
+     */
     public void reconfigure(CleanerConfig newConfig) {
         config = newConfig;
         throttle.rate(newConfig.bytesPerSecond());
@@ -76,13 +83,13 @@ public final class LogCleaner implements AutoCloseable {
                 goOn(lap.left());
             }
         } catch (InterruptedException e) {
-            // close() has asked for it.
+            // close() has stopped the cleaner.
         }
     }
 
     /**
-     * Waits for the next round, and looks meanwhile at the shards that have more to do soon: what is old enough to be compacted may have to be
-     * sealed or committed first, and should not wait for another round after that.
+     * Waits for the next round, and meanwhile rescans the shards with pending work. Data that is old enough to compact
+     * may have to be sealed or committed first, and should not have to wait for another round after that.
      */
     private void goOn(List<Integer> shardsLeft) throws InterruptedException {
         long endedNs = System.nanoTime();
@@ -108,13 +115,13 @@ public final class LogCleaner implements AutoCloseable {
     }
 
     /**
-     * What a look at some shards came to.
+     * The result of one scan of several shards.
      *
-     * @param left those that have more to do soon
+     * @param left the shards with pending work
      */
     private record Lap(double maxDirtyRatio, List<Integer> left) {}
 
-    /** Looks at shards once, and compacts what is due. */
+    /** Scans each shard once and compacts its eligible partitions. */
     private Lap lap(List<Integer> of) throws InterruptedException {
         CompactionPolicy policy = policies.get();
         double maxDirtyRatio = 0;
@@ -137,7 +144,7 @@ public final class LogCleaner implements AutoCloseable {
         return new Lap(maxDirtyRatio, left);
     }
 
-    /** A view of the shard's log; empty when it is not here, or not all committed. */
+    /** Returns a snapshot of the shard's log, or empty if the shard is not on this node or is not fully committed. */
     private Optional<CompactionScan> scan(int shard) throws InterruptedException {
         BlockingQueue<Optional<CompactionScan>> answer = new ArrayBlockingQueue<>(1);
         if (!shards.compactionScan(shard, answer::add)) {
@@ -172,7 +179,7 @@ public final class LogCleaner implements AutoCloseable {
             return Optional.of(result);
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
-        } catch (SegmentGoneException | ClosedChannelException e) { // retention or truncation was faster
+        } catch (SegmentGoneException | ClosedChannelException e) { // Retention or truncation removed the segment first.
             LOG.debug("event=compaction_deferred shard={} reason=\"{}\"", shard, e.getMessage());
         } catch (IOException | RuntimeException e) {
             events.onFailed(shard);
@@ -181,7 +188,7 @@ public final class LogCleaner implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Ends the pass that is running and waits for it. Call it before the shards are closed. */
+    /** Aborts the running pass and waits for it to end. Call this before closing the shards. */
     @Override
     public void close() {
         stop.countDown();

@@ -1,5 +1,5 @@
 /**
- * The log cleaner: one thread of the node that goes from shard to shard and compacts what is due. Read
- * {@link io.braid.broker.cleaner.LogCleaner} first; what a pass does is {@code io.braid.log.compact}'s and the log's business.
+ * The log cleaner: one thread per node that visits each shard and compacts its eligible partitions. Start with
+ * {@link io.braid.broker.cleaner.LogCleaner}. The compaction pass itself is in {@code io.braid.log.compact}.
  */
 package io.braid.broker.cleaner;

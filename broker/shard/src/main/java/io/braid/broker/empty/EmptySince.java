@@ -3,20 +3,26 @@ package io.braid.broker.empty;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Since when topics are empty in shards: 16 bytes for each, in a table that is at most half full. A look at all topics makes a new table from
- * the one before, so that what is not empty any more, or gone, falls out.
+ * Records since when each topic has been empty in each shard, using 16 bytes per entry in a hash table that is at most
+ * half full. Each scan of all topics builds a new table from the previous one, which drops topics that were deleted or
+ * are no longer empty.
  *
- * <p>What is compared are 64 bits of a hash; should two ever be the same, an empty topic is deleted too early. Owned by one thread, and read by
- * any once it is complete.
+ * <p>Keys are 64-bit hashes; a collision would delete an empty topic too early. Built by one thread, and readable by
+ * any thread once complete.
  */
 final class EmptySince {
     static final long NOT_SEEN = Long.MAX_VALUE;
 
-    private long[] keys = new long[16]; // 0: free
+    private long[] keys = new long[16]; // 0 marks a free slot.
     private long[] times = new long[16];
     private int size;
 
-    /** @param ends where its partitions in the shard end: after any write it is another entry, and time starts anew */
+    /**
+     * Returns the key of a topic in a shard.
+     *
+     * @param ends the end offsets of the topic's partitions in the shard; any write changes the key and so restarts
+     *     the clock
+     */
     static long key(Uuid topic, int shardId, long ends) {
         long hash =
                 mix(topic.getMostSignificantBits() ^ mix(topic.getLeastSignificantBits() ^ mix(ends ^ mix(shardId))));
@@ -38,7 +44,7 @@ final class EmptySince {
         times[at] = sinceMs;
     }
 
-    /** Has time start anew for what is in the table; also while others read. */
+    /** Restarts the clock of an existing entry. Safe while other threads read. */
     void restart(long key, long nowMs) {
         int at = find(key);
         if (keys[at] != 0) {
@@ -46,7 +52,7 @@ final class EmptySince {
         }
     }
 
-    /** {@link #NOT_SEEN} if it is not known. */
+    /** Returns the time since which the entry has been empty, or {@link #NOT_SEEN} if it is unknown. */
     long get(long key) {
         int at = find(key);
         return keys[at] == 0 ? NOT_SEEN : times[at];

@@ -42,19 +42,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes topics that have been empty for as long as their rule says ({@link RuleKeys#EMPTY_RETENTION_MS}). A round looks at all topics that have such a
- * rule; its thread ends when there are none. Requests of other brokers come from any thread.
+ * Deletes topics that have been empty for the time that their rule specifies ({@link RuleKeys#EMPTY_RETENTION_MS}).
+ * Each round scans all topics with such a rule; the thread exits when there are none. Requests from other brokers may
+ * arrive on any thread.
  */
 public final class EmptyTopics implements AutoCloseable {
-    /** How often {@link #poll} is to be called. */
+    /** The interval at which {@link #poll} must be called. */
     public static final long POLL_MS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(EmptyTopics.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long LONGEST_INTERVAL_MS = 300_000;
-    /** Topics that a shard's thread looks at in one go. */
+    /** The number of topics that a shard thread checks in one task. */
     private static final int LOOK = 1000;
-    /** Topics that are deleted together. */
+    /** The number of topics that are deleted in one command. */
     private static final int BATCH = 1000;
 
     private final int brokerId;
@@ -77,23 +78,27 @@ public final class EmptyTopics implements AutoCloseable {
 
     /** Read by any thread. */
     private volatile EmptySince seen = new EmptySince();
-    /** Whether a shard may have closed a topic since it was last swept. */
+    /** Whether a shard may have closed a topic since the last sweep. */
     private volatile boolean closedSome;
 
-    // Of the round's thread.
+    // Owned by the round's thread.
     private long nextRoundMs = Long.MIN_VALUE;
     private long attempts;
-    /** Deletions of which nobody knows whether they were carried out: to be asked for again until that is known. */
+    /** Deletions with an unknown outcome, which are resubmitted until the outcome is known. */
     private final List<Closing> undecided = new ArrayList<>();
-    /** What other brokers have not been told yet, by broker. */
+    /** Reopen requests that have not been delivered yet, by broker. */
     private final Map<Integer, List<Part>> toOpen = new HashMap<>();
 
     private Shortest shortest = new Shortest(PrefixRules.NONE, Long.MAX_VALUE);
 
-    /** The shortest time that any rule gives empty topics. */
+    /** The shortest empty-topic retention of any rule. */
     private record Shortest(PrefixRules of, long ms) {}
 
-    /** @param clockMs never goes back */
+    /**
+     * Creates the component without starting a thread.
+     *
+     * @param clockMs a monotonic clock
+     */
     public EmptyTopics(int brokerId, MetadataSource metadata, Shards shards, PeerCalls peers, LongSupplier clockMs) {
         this.brokerId = brokerId;
         this.metadata = metadata;
@@ -103,11 +108,11 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     /**
-     * A topic on its way out.
+     * A topic that is being deleted.
      *
-     * @param key of what is seen of it in its first shard
-     * @param parts by the broker that leads them; without those that are known to be open
-     * @param closed those that take no writes any more
+     * @param key the topic's {@link EmptySince} key in its first shard
+     * @param parts the topic's shards by leader, excluding those known to be open
+     * @param closed the shards that no longer accept writes for the topic
      */
     private record Closing(TopicImage topic, long key, Map<Integer, List<Part>> parts, List<LedShard> closed) {
         boolean complete() {
@@ -123,7 +128,7 @@ public final class EmptyTopics implements AutoCloseable {
         scheduler.every(POLL_MS, this::poll);
     }
 
-    /** Begins a round if it is time for one and none is under way. Any thread; does not block. */
+    /** Starts a round if one is due and none is running. Does not block, and may be called from any thread. */
     public void poll() {
         ClusterImage image = metadata.image();
         if (closedSome || seen.size() > 0 || shortestMs(image.prefixRules()) < Long.MAX_VALUE) {
@@ -131,7 +136,7 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // rules are looked at once for all images that share them
+    @SuppressWarnings("ReferenceEquality") // Images that share the same rules object need only one scan of the rules.
     private synchronized long shortestMs(PrefixRules rules) {
         if (rules != shortest.of()) {
             long[] ms = {Long.MAX_VALUE};
@@ -141,7 +146,7 @@ public final class EmptyTopics implements AutoCloseable {
         return shortest.ms();
     }
 
-    /** Long.MAX_VALUE for ever. */
+    /** Returns the retention, or Long.MAX_VALUE if empty topics are kept. */
     private static long retentionMs(Configs settings) {
         String text = settings.get(RuleKeys.EMPTY_RETENTION_MS.name());
         long ms = text == null ? -1 : RuleKeys.EMPTY_RETENTION_MS.type().parse(text);
@@ -177,7 +182,7 @@ public final class EmptyTopics implements AutoCloseable {
         return List.of();
     }
 
-    /** What an earlier round has left open. */
+    /** Completes the work that earlier rounds left unfinished. */
     private void settle(ClusterImage image) throws InterruptedException {
         if (closedSome) {
             closedSome = false;
@@ -203,9 +208,9 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    // ---- what is empty
+    // ---- finding empty topics
 
-    /** Looks at all topics that have a rule; returns those that this broker is to delete. */
+    /** Scans all topics that have a rule and returns the ones that this broker must delete. */
     private List<Due> look(ClusterImage image, long nowMs) {
         Look look = new Look(image, nowMs);
         image.forEachTopic(topic -> {
@@ -218,10 +223,14 @@ public final class EmptyTopics implements AutoCloseable {
         return look.due;
     }
 
-    /** @param key of what is seen of it in its first shard */
+    /**
+     * A topic that is due for deletion.
+     *
+     * @param key the topic's {@link EmptySince} key in its first shard
+     */
     private record Due(TopicImage topic, long key) {}
 
-    /** One look at all topics. */
+    /** One scan of all topics. */
     private final class Look {
         private final ClusterImage image;
         private final long nowMs;
@@ -278,7 +287,7 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    /** Whether a topic that is empty in a shard has been so for long enough; on the shard's thread. */
+    /** Returns whether a topic has been empty in a shard for long enough. Called on the shard thread. */
     private boolean isDue(Uuid topicId, int shardId, long ends) {
         ClusterImage image = metadata.image();
         long since = seen.get(EmptySince.key(topicId, shardId, ends));
@@ -373,7 +382,7 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    /** It is not asked about again before it has been empty for as long once more. */
+    /** Cancels the deletion. The topic must be empty for another full retention period before the next attempt. */
     private void stays(Closing topic) throws InterruptedException {
         seen.restart(topic.key(), clockMs.getAsLong());
         for (Map.Entry<Integer, List<Part>> each : topic.parts().entrySet()) {
@@ -391,7 +400,7 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    /** The answer for each part; none if the broker cannot be asked. */
+    /** Returns the result for each part, or an empty list if the broker is unreachable. */
     private List<Integer> ask(int leader, boolean close, List<Part> parts) throws InterruptedException {
         EmptyTopicsRequest request = new EmptyTopicsRequest(metadata.image().clusterId(), close, parts);
         try {
@@ -409,7 +418,7 @@ public final class EmptyTopics implements AutoCloseable {
 
     // ---- requests
 
-    /** Answers an {@link EmptyTopicsRequest} of another broker. */
+    /** Handles an {@link EmptyTopicsRequest} from another broker. */
     public void handle(RequestContext context) {
         var unused = answer((EmptyTopicsRequest) context.body()).thenAccept(context::reply);
     }

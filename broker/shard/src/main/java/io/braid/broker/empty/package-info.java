@@ -1,9 +1,10 @@
 /**
- * Deletion of topics that have been empty for as long as a rule says.
+ * Deletes topics that have been empty for the time that a prefix rule specifies.
  *
- * <p>{@link io.braid.broker.empty.EmptyTopics} is the class to read first. Every broker watches what it has of such topics
- * ({@link io.braid.broker.empty.EmptySince}). The leader of a topic's first partition decides: it has the leaders of all the topic's shards take
- * no more writes for it, each of which checks that nothing is there, and only then asks the controllers to delete it, naming the leaders. These
- * refuse if one of the shards is led otherwise by then. So whatever dies or is late, no record that was acknowledged goes.
+ * <p>Start with {@link io.braid.broker.empty.EmptyTopics}. Every broker tracks its replicas of such topics
+ * ({@link io.braid.broker.empty.EmptySince}), and the leader of a topic's first partition runs the deletion. It asks
+ * the leaders of all the topic's shards to verify that the topic is empty and to stop accepting writes for it. Only
+ * then does it ask the controllers to delete the topic, naming those leaders. The controllers reject the command if any
+ * of the shards has changed leader since. As a result, no failure or delay can lose an acknowledged record.
  */
 package io.braid.broker.empty;

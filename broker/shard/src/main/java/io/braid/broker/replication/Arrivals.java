@@ -8,29 +8,33 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which of the shards that moves bring to this broker are copied now, and which wait for their turn: a plan of many moves would
- * else have all of them under way for as long as the last one takes, with leaders that read all of them cold. Pure; owned by
- * the thread that applies images.
+ * Limits how many of the shards that are moving to this broker are copied concurrently, and queues the rest. Without a
+ * limit, all moves of a large plan would be in flight until the last one finishes, and the leaders would read all those
+ * shards from disk. Pure; owned by the thread that applies metadata images.
  */
 final class Arrivals {
-    /** Whom to follow when a shard's turn comes. */
+    /** A queued shard and the leader to follow when its copy starts. */
     record Waiting(int shardId, int leaderId, int leaderEpoch) {}
 
     private final Set<Integer> copied = new HashSet<>();
     private final Map<Integer, Waiting> waiting = new LinkedHashMap<>();
     private int limit;
 
-    /** @param limit of shards copied at a time */
+    /**
+     * Creates an empty queue.
+     *
+     * @param limit the maximum number of concurrent copies
+     */
     Arrivals(int limit) {
         this.limit = limit;
     }
 
-    /** @param limit for those that begin from now on; what is under way goes on */
+    /** Changes the limit for new copies. Copies in flight continue. */
     void limit(int limit) {
         this.limit = limit;
     }
 
-    /** Whether a shard that arrives may be copied now. If not, it waits, and knows whom to follow then. */
+    /** Returns whether an incoming shard may be copied now. If not, the shard is queued. */
     boolean enter(Waiting shard) {
         if (copied.contains(shard.shardId()) || copied.size() < limit) {
             waiting.remove(shard.shardId());
@@ -41,13 +45,13 @@ final class Arrivals {
         return false;
     }
 
-    /** The shard is here, or does not come any more. */
+    /** Removes a shard whose move has completed or was canceled. */
     void leave(int shardId) {
         copied.remove(shardId);
         waiting.remove(shardId);
     }
 
-    /** Those whose turn has come, in the order in which they came; they count as copied from now on. */
+    /** Dequeues the shards that may start now, in arrival order, and counts them as in flight. */
     List<Waiting> next() {
         List<Waiting> next = new ArrayList<>();
         var queue = waiting.values().iterator();

@@ -3,17 +3,19 @@ package io.braid.broker.replication;
 import io.braid.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 
-/** What this broker knows of the cluster. Thread-safe. */
+/** This broker's knowledge of the cluster. Thread-safe. */
 public interface ClusterView {
-    /** The newest image this broker has. */
+    /** Returns this broker's latest metadata image. */
     ClusterImage image();
 
-    /** Of this broker's current registration, or -1. */
+    /** Returns the epoch of this broker's current registration, or -1. */
     long brokerEpoch();
 
-    /** A peer has metadata of this version: fetch it if it is newer than ours. Cheap when it is not. */
+    /**
+     * Reports a peer's metadata version, which triggers a fetch if it is newer than ours. Otherwise the call is cheap.
+     */
     void onVersionSeen(long version);
 
-    /** Complete when {@link #image} is at least that new; may complete late or never. */
+    /** Returns a future that completes when {@link #image} has reached the version. It may complete late or never. */
     CompletableFuture<Void> awaitVersion(long version);
 }

@@ -28,40 +28,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lane to one leader: a connection while it has shards, and a few requests on their way.
+ * One replication lane to one leader: a connection with a few requests in flight.
  *
- * <p>What comes is handed to the shards at once; when a shard has appended, its acknowledgement goes out with the next request,
- * which is sent at once: no timer lies between a write at the leader and its acknowledgement. An idle lane has one request at
- * the leader. A lane without shards has no connection. Owned by its event loop, the connection's too.
+ * <p>Received entries are passed to their shards immediately. When a shard has appended them, its acknowledgement goes
+ * out in the next request, which is also sent immediately, so no timer delays the acknowledgement of a write. An idle
+ * lane has one request parked at the leader, and a lane without shards has no connection. Owned by the event loop of
+ * its connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is scheduled or chained here ends in this lane
+@SuppressWarnings("FutureReturnValueIgnored") // Scheduled and chained tasks report their results to this lane.
 final class FetchLane {
     private static final Logger LOG = LoggerFactory.getLogger(FetchLane.class);
 
     private static final short VERSION = 0;
     private static final int MAX_OUTSTANDING =
-            4; // the leader keeps two at most, so that one for an ack is always soon free
+            4; // The leader parks at most two, so a slot for an ack is always free soon.
     private static final long FIRST_BACKOFF_MS = 20;
     private static final long LONGEST_BACKOFF_MS = 1000;
     private static final long REFUSED_RETRY_MS = 100;
     private static final long UNUSABLE_RETRY_MS = 2000;
 
-    /** After which the throttle is asked again: its rate may have changed. */
+    /** The maximum wait before the throttle is checked again, because its rate may have changed. */
     private static final long LONGEST_THROTTLE_NS = 100_000_000;
 
-    /** After which the others of an answer are acknowledged without a shard that takes longer. */
+    /** The time after which the other shards of a response are acknowledged without waiting for a slow one. */
     private static final long SLOW_SHARD_MS = 2;
 
-    /** The shards of one answer that are to be acknowledged together. */
+    /** The shards of one response, which are acknowledged together. */
     private static final class Applying {
         int left;
         boolean acked;
         boolean timed;
     }
 
-    /** What a lane needs of its surroundings. */
+    /** The services that a lane needs from its owner. */
     interface Host {
-        /** The shard's entries are gone at the leader: copy the whole, then {@link FetchLane#locate} it again. */
+        /**
+         * Copies the entire shard because the leader no longer has the needed entries, then calls
+         * {@link FetchLane#locate}.
+         */
         void copySnapshot(int shardId, int leaderEpoch);
     }
 
@@ -81,13 +85,13 @@ final class FetchLane {
     private Optional<Endpoint> endpoint = Optional.empty();
     private Optional<ProtocolClient> client = Optional.empty();
     private boolean connecting;
-    private boolean served; // this connection has had a good answer
+    private boolean served; // Whether this connection has received a successful response.
     private boolean waitsForRetry;
     private boolean sendScheduled;
     private boolean throttled;
     private boolean closed;
-    private int connection; // counts connections, so that what belongs to an old one can be told
-    private Follower follower; // of this connection
+    private int connection; // Numbers the connections, so that callbacks of old ones can be ignored.
+    private Follower follower; // The identity that this connection uses.
     private int nextNumber;
     private int outstanding;
     private int nextAttempt;
@@ -114,7 +118,7 @@ final class FetchLane {
         this.backoff = new LeaderBackoff(FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS, random);
     }
 
-    // ---- what to follow
+    // ---- followed shards
 
     void follow(int shardId, int leaderEpoch) {
         FollowedShard known = followed.get(shardId);
@@ -143,7 +147,7 @@ final class FetchLane {
         return followed.containsKey(shardId);
     }
 
-    /** Where the leader is reached; another place, or another incarnation there, makes the connection anew. */
+    /** Sets the leader's endpoint. A new endpoint or a new incarnation of the leader forces a reconnect. */
     void connectTo(Optional<Endpoint> place, boolean newIncarnation) {
         if (newIncarnation || !place.equals(endpoint)) {
             endpoint = place;
@@ -159,7 +163,7 @@ final class FetchLane {
         disconnect();
     }
 
-    /** Asks the shard where it goes on, and fetches from there. */
+    /** Queries the shard's fetch position and resumes fetching from there. */
     void locate(int shardId) {
         FollowedShard shard = followed.get(shardId);
         if (shard != null) {
@@ -180,7 +184,7 @@ final class FetchLane {
         return followed.get(shard.shardId) == shard && shard.attempt == attempt;
     }
 
-    /** Begins a new attempt from a position, if the shard can follow in this epoch. */
+    /** Starts a new attempt from a position, if the shard can follow in this epoch. */
     private void resume(FollowedShard shard, FollowerPosition position) {
         if (position.follows() && position.leaderEpoch() == shard.leaderEpoch) {
             shard.startFrom(position, ++nextAttempt);
@@ -188,8 +192,8 @@ final class FetchLane {
         } else if (position.error() == Errors.OFFSET_OUT_OF_RANGE) {
             copy(shard);
         } else {
-            // Damaged on its way, no room: soon. Offline, or not followed any more: as a rule another call of follow is
-            // first.
+            // Retry soon after corruption in transit or a full disk. If the shard is offline or no longer followed, a
+            // new call to follow() usually comes first.
             retryLater(shard, position.error() == Errors.UNKNOWN_SERVER_ERROR ? REFUSED_RETRY_MS : UNUSABLE_RETRY_MS);
         }
     }
@@ -301,7 +305,7 @@ final class FetchLane {
 
     // ---- requests
 
-    /** Sends once all that is done on this loop by now is done, so that acknowledgements of one time share a request. */
+    /** Sends after the tasks already queued on this loop, so that concurrent acknowledgements share a request. */
     private void scheduleSend() {
         if (!sendScheduled) {
             sendScheduled = true;
@@ -362,10 +366,10 @@ final class FetchLane {
         return delayNs > 0;
     }
 
-    // ---- answers
+    // ---- responses
 
     private void onAnswer(int mine, LeasedResponse response, Throwable failure) {
-        if (!loop.inEventLoop()) { // only when the loop ends
+        if (!loop.inEventLoop()) { // This happens only while the loop shuts down.
             if (response != null) {
                 response.release();
             }
@@ -470,14 +474,14 @@ final class FetchLane {
         }
     }
 
-    /** The leader is told that more is safe here. */
+    /** Reports a higher acknowledged LSN to the leader. */
     void acked(FollowerPosition position) {
         if (note(position)) {
             scheduleSend();
         }
     }
 
-    /** Notes that more is safe here, for the next request. False if that is no news. */
+    /** Records a higher acknowledged LSN for the next request. Returns false if the LSN has not advanced. */
     private boolean note(FollowerPosition position) {
         FollowedShard shard = followed.get(position.shardId());
         if (shard != null

@@ -5,13 +5,15 @@ import io.braid.broker.shard.replica.FollowerPosition;
 
 /** One shard in a {@link FetchLane}. Owned by the lane. */
 final class FollowedShard {
-    /** What the lane does about a shard. */
+    /** The state of a shard in its lane. */
     enum State {
-        /** Its place in the log is being asked for. */
+        /** The lane is querying the shard's fetch position. */
         LOCATING,
-        /** Its leader knows the place, or is about to be told. */
+        /** The leader knows the fetch position or is about to receive it. */
         FETCHING,
-        /** Its leader refused it, or it has to be copied; it is located again after a while, or when the copy is there. */
+        /**
+         * The leader rejected the shard, or it must be copied. It is located again after a backoff or after the copy.
+         */
         WAITING
     }
 
@@ -23,7 +25,7 @@ final class FollowedShard {
     int lastEpoch;
     long ackLsn;
 
-    /** The leader is to be told. */
+    /** Whether the position must be sent to the leader. */
     boolean dirty;
 
     FollowedShard(int shardId, int leaderEpoch) {
@@ -31,7 +33,7 @@ final class FollowedShard {
         this.leaderEpoch = leaderEpoch;
     }
 
-    /** Begins anew from a place: answers to earlier attempts count no more. */
+    /** Starts a new attempt from a position. Responses to earlier attempts are ignored. */
     void startFrom(FollowerPosition position, int newAttempt) {
         state = State.FETCHING;
         attempt = newAttempt;

@@ -4,14 +4,15 @@ import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaAnswer;
 import java.util.function.Consumer;
 
-/** The shards of this broker as followers. Thread-safe; what is passed is called back on any thread, always. */
+/** The follower side of this broker's shards. Thread-safe. Callbacks are always invoked, on any thread. */
 public interface FollowerShards {
-    /** Tells where the shard's log goes on. */
+    /** Reports the shard's next fetch position. */
     void position(int shardId, Consumer<FollowerPosition> position);
 
     /**
-     * Appends, truncates, or takes note of the commit LSN, and tells where to go on; also when the answer did not fit and was
-     * dropped. Owns the answer's entries, whose memory must stay valid until it calls back.
+     * Appends entries, truncates the log or records the commit LSN, then reports the next fetch position, even if the
+     * response was stale and was dropped. Takes ownership of the response's entries, whose memory must stay valid until
+     * the callback.
      */
     void apply(ReplicaAnswer answer, Consumer<FollowerPosition> position);
 }

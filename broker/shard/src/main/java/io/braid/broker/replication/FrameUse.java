@@ -3,7 +3,7 @@ package io.braid.broker.replication;
 import io.braid.protocol.network.LeasedResponse;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Keeps the frame of an answer until all shards with entries in it are done with them. Thread-safe. */
+/** Retains the frame of a response until all shards have finished with their entries in it. Thread-safe. */
 final class FrameUse {
     private final LeasedResponse response;
     private final AtomicInteger users = new AtomicInteger(1);

@@ -5,14 +5,14 @@ import io.braid.broker.peer.PartitionEnd;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** High watermarks of partitions, here or at other brokers. Thread-safe; nothing blocks. */
+/** Looks up the high watermarks of partitions on this or another broker. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface HighWatermarks {
     /**
-     * Asks a broker for high watermarks of partitions that it leads.
+     * Requests the high watermarks of partitions from the broker that leads them.
      *
-     * @return one for each partition, in order, or {@link PartitionEnd#UNKNOWN}; fails
-     *     with an IOException or a TimeoutException when the broker is not reached
+     * @return one result per partition, in order, which may be {@link PartitionEnd#UNKNOWN}; fails with an
+     *     IOException or a TimeoutException if the broker is unreachable
      */
     CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions);
 }

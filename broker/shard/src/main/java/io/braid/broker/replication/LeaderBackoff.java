@@ -2,7 +2,7 @@ package io.braid.broker.replication;
 
 import java.util.random.RandomGenerator;
 
-/** How long to wait before the next try: doubles up to a limit, and is spread so that peers do not try in step. */
+/** An exponential backoff with an upper limit, and with jitter so that peers do not retry in lockstep. */
 final class LeaderBackoff {
     private final long firstMs;
     private final long longestMs;
@@ -16,14 +16,14 @@ final class LeaderBackoff {
         this.nextMs = firstMs;
     }
 
-    /** From half to the whole of a time that doubles with each call. */
+    /** Returns between half and all of a delay that doubles with each call. */
     long nextMs() {
         long whole = nextMs;
         nextMs = Math.min(longestMs, 2 * nextMs);
         return whole - (long) (random.nextDouble() * whole / 2);
     }
 
-    /** It worked: begin anew. */
+    /** Resets the backoff after a success. */
     void reset() {
         nextMs = firstMs;
     }

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this broker follows at one leader: the shards in whose in-sync set it is in one lane, the others in another. Its
- * methods may be called on any thread and take effect in their order on the link's event loop, which owns its state.
+ * The shards that this broker follows from one leader. Shards for which this broker is in the ISR use one lane, and all
+ * others use a second lane. Methods may be called from any thread, and take effect in order on the link's event loop,
+ * which owns its state.
  */
 final class LeaderLink {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLink.class);
@@ -42,7 +43,7 @@ final class LeaderLink {
                 leaderId, ReplicationLane.CATCHING_UP, settings, shards, membership, loop, throttle, host, random);
     }
 
-    /** Follows a shard from now on, in the lane that fits. */
+    /** Starts following a shard in the lane that matches its ISR membership. */
     void follow(int shardId, int leaderEpoch, boolean isInSync) {
         onLoop(() -> {
             (isInSync ? catchingUp : inSync).unfollow(shardId);
@@ -57,7 +58,7 @@ final class LeaderLink {
         });
     }
 
-    /** More of a shard is safe here. */
+    /** Reports a higher acknowledged LSN for a shard. */
     void acked(FollowerPosition position) {
         onLoop(() -> {
             inSync.acked(position);
@@ -66,9 +67,9 @@ final class LeaderLink {
     }
 
     /**
-     * Where the leader is reached by now.
+     * Updates the leader's endpoint.
      *
-     * @param incarnation its broker epoch
+     * @param incarnation the leader's broker epoch
      */
     void connectTo(Optional<Endpoint> place, long incarnation) {
         onLoop(() -> {
@@ -106,7 +107,7 @@ final class LeaderLink {
         try {
             loop.execute(action);
         } catch (RejectedExecutionException e) {
-            LOG.trace("the event loop has ended", e);
+            LOG.trace("the event loop has shut down", e);
         }
     }
 }

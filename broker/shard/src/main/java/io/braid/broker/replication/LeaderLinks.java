@@ -14,9 +14,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * All leaders this broker follows. Owned by the thread that applies images, but for {@link #acked}.
+ * The links to all leaders that this broker follows. Owned by the thread that applies metadata images, except for
+ * {@link #acked}.
  *
- * <p>Each leader has a link with connections and an event loop of its own, so that one that is gone stalls no other.
+ * <p>Each link has its own connections and event loop, so that an unreachable leader does not stall the others.
  */
 public final class LeaderLinks implements FollowListener, AutoCloseable {
     private final ReplicaFetchSettings settings;
@@ -29,7 +30,7 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
     private final int self;
     private final Map<Integer, LeaderLink> links = new ConcurrentHashMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
-    private final Map<Integer, Integer> leaders = new ConcurrentHashMap<>(); // shard id -> who is followed
+    private final Map<Integer, Integer> leaders = new ConcurrentHashMap<>(); // The followed leader by shard id.
 
     public LeaderLinks(
             ReplicaFetchSettings settings,
@@ -47,7 +48,7 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
         this.copier = new SnapshotCopier(settings, target, membership, throttle, group);
     }
 
-    /** How fast and how much at a time is copied from now on. */
+    /** Changes the limits on the rate and concurrency of copies. */
     public void copy(CopyLimits limits) {
         throttle.rate(limits.bytesPerSecond(), System.nanoTime());
         arrivals.limit(limits.arrivals());
@@ -102,7 +103,7 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
         }
     }
 
-    /** Takes note of where brokers are, and which shards move; told before the shards are. */
+    /** Updates the broker endpoints and the shard moves. Called before the shards receive the image. */
     public void onImage(ClusterImage newest) {
         image = newest;
         links.forEach((leader, link) -> connect(link, image.broker(leader)));

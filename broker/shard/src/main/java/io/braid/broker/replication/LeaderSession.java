@@ -24,29 +24,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lane of one follower at this leader. It remembers the follower's shards and how far each was sent, looks at those that
- * have something to say, and answers the oldest request that waits as soon as there are entries, an error or a divergence. At
- * each shard that the follower is level with waits a fetch of its own, which the next append answers. A commit LSN alone waits
- * a few milliseconds for entries to go with. While an answer is on its way and not acknowledged, a few entries wait for others,
- * so that under load an answer carries what came in a round trip, and an idle shard's entry goes at once.
+ * The leader's side of one follower lane. It tracks the follower's shards and how far each has been sent, reads from
+ * the shards that have updates, and completes the oldest parked request as soon as there are entries, an error or a
+ * divergence. Each shard on which the follower is caught up has a waiting fetch, which the next append completes.
  *
- * <p>What costs is what has news: an idle session is one request in hand, whatever the number of its shards. Owned by the
- * event loop of its connection, with which it ends.
+ * <p>A new commit LSN without entries waits a few milliseconds for entries to accompany it. While a response is
+ * unacknowledged, small amounts of entries are held back. Under load, a response therefore carries the entries of one
+ * round trip, while an entry on an idle shard is sent immediately.
+ *
+ * <p>Only shards with updates cost work: an idle session is one parked request, regardless of its number of shards.
+ * Owned by the event loop of its connection, and ends with the connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is scheduled here reports by itself
+@SuppressWarnings("FutureReturnValueIgnored") // Scheduled tasks report their own results.
 final class LeaderSession {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSession.class);
 
-    /** Requests kept in hand; one more makes the oldest go back, so that a follower is never short of one for its next ack. */
+    /**
+     * The maximum number of parked requests. One more completes the oldest, so that the follower always has a free slot
+     * for its next ack.
+     */
     private static final int MAX_PARKED = 2;
 
-    /** Entries asked of one shard at a time. All shards together may bring more than a request asked for: the rest waits for the next. */
+    /**
+     * The size of one read from a shard. All reads together may exceed the request's limit; the excess waits for the
+     * next request.
+     */
     private static final int MIN_LOOK_BYTES = 64 << 10;
 
     private static final int MAX_LOOK_BYTES = 1 << 20;
     private static final long COMMIT_NOTICE_DELAY_MS = 5;
 
-    /** Fewer entries than this wait for the acknowledgement of those on their way, but not for long. */
+    /** Smaller amounts of entries are held briefly while earlier entries are unacknowledged. */
     private static final int WORTH_AN_ANSWER_BYTES = 64 << 10;
 
     private static final long LONGEST_HOLD_MS = 1;
@@ -66,17 +74,19 @@ final class LeaderSession {
     private long pendingBytes;
     private boolean respondScheduled;
     private boolean commitsDue;
-    private boolean unacknowledged; // the last entries that were sent
-    private boolean holds; // a timer ends the hold
+    private boolean unacknowledged; // Whether the last entries sent are unacknowledged.
+    private boolean holds; // A timer ends the hold.
     private boolean ended;
     private ScheduledFuture<?> timer;
 
-    /** A request that waits for news. */
+    /** A request that waits for updates. */
     private record Parked(RequestContext context, int maxBytes, long deadlineNs) {}
 
     /**
-     * @param metadataVersion of this broker's image, for the answers
-     * @param readers run reads that may wait for the disk
+     * Creates a session.
+     *
+     * @param metadataVersion the version of this broker's image, for responses
+     * @param readers runs reads that may block on disk I/O
      */
     LeaderSession(
             Follower follower,
@@ -95,7 +105,7 @@ final class LeaderSession {
         return follower;
     }
 
-    /** Takes the next request of the follower. */
+    /** Handles the follower's next request. */
     void onRequest(RequestContext context, long nowNs) {
         ReplicaFetchRequest request = (ReplicaFetchRequest) context.body();
         if (ended) {
@@ -103,8 +113,7 @@ final class LeaderSession {
             return;
         }
         if (!request.follower().equals(follower) || request.number() != nextNumber) {
-            context.close("request " + request.number() + " of " + request.follower() + " in a session of " + follower
-                    + " that expects " + nextNumber);
+            context.close("received request " + request.number() + " from " + request.follower() + ", but the session of " + follower + " expects request " + nextNumber);
             return;
         }
         nextNumber++;
@@ -126,7 +135,7 @@ final class LeaderSession {
         respond();
     }
 
-    /** The follower may not go on: it is another incarnation by now. Its requests are answered with the error. */
+    /** Ends the session, for example because the follower has a new incarnation. Its requests fail with the error. */
     void end(Errors error, String message) {
         if (!ended) {
             release();
@@ -136,9 +145,9 @@ final class LeaderSession {
         }
     }
 
-    /** The connection is gone. */
+    /** Called when the connection closes. */
     void onClosed() {
-        end(Errors.NETWORK_EXCEPTION, ""); // whoever drops a request must still give back its frame
+        end(Errors.NETWORK_EXCEPTION, ""); // A dropped request must still release its frame.
     }
 
     private void release() {
@@ -162,7 +171,7 @@ final class LeaderSession {
         }
     }
 
-    // ---- looking
+    // ---- reading
 
     private void enqueue(ServedShard shard) {
         if (!shard.queued && !shard.stopped && !shard.forgotten) {
@@ -171,7 +180,7 @@ final class LeaderSession {
         }
     }
 
-    /** Sees to the shards that have something to say, as far as the oldest request has room for their entries. */
+    /** Reads from the shards that have updates, as long as the oldest request has room for their entries. */
     private void look() {
         long room = parked.isEmpty() ? 0 : parked.peek().maxBytes() - pendingBytes;
         int each = (int) Math.max(MIN_LOOK_BYTES, Math.min(room / Math.max(1, ready.size()), MAX_LOOK_BYTES));
@@ -274,9 +283,9 @@ final class LeaderSession {
         }
     }
 
-    // ---- answering
+    // ---- responding
 
-    /** Answers once all that is done on this loop by now is done, so that shards with news at one time share an answer. */
+    /** Responds after the tasks already queued on this loop, so that concurrent updates share a response. */
     private void scheduleRespond() {
         if (!respondScheduled && !pending.isEmpty()) {
             respondScheduled = true;

@@ -6,24 +6,25 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The shards of this broker as a leader's sessions need them. Thread-safe. */
+/** The leader side of this broker's shards, as used by leader sessions. Thread-safe. */
 public interface LeaderShards {
     /**
-     * Takes note of what the follower has, and answers as soon as there are entries, an error or a divergence.
+     * Records the follower's position, and responds as soon as there are entries, an error or a divergence.
      *
-     * @param interest hears of what is committed while the fetch waits; a later fetch with the same one takes its place
-     * @param reads runs the reading of entries, which waits for the disk when they are cold
-     * @param answer gets the answer and owns its entries; on any thread
+     * @param interest is notified of commits while the fetch waits; a later fetch with the same interest replaces
+     *     this one
+     * @param reads runs the read, which blocks on disk I/O if the entries are cold
+     * @param answer receives the response, on any thread, and takes ownership of its entries
      */
     void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer);
 
     /**
-     * Takes note of what the follower has, without an answer.
+     * Records the follower's position without responding.
      *
-     * @return false if that has to be tried again
+     * @return false if the call must be retried
      */
     boolean acknowledge(ReplicaFetch fetch);
 
-    /** The fetch that waits with this interest need not be answered any more. */
+    /** Cancels the waiting fetch with this interest. */
     void forget(int shardId, ReplicaInterest interest);
 }

@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Asks other brokers on their {@code inter.broker.listener}. Thread-safe; nothing blocks. */
+/** Sends requests to other brokers on their {@code inter.broker.listener}. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface PeerCalls {
     /**
      * Sends a request.
      *
-     * @param apiKey of {@link io.braid.broker.peer.ReplicationApis}
-     * @return completes on any thread; with an exception when the broker is not known, cannot be reached or does not answer in time, and then it may have
-     *     taken the request all the same
+     * @param apiKey a key from {@link io.braid.broker.peer.ReplicationApis}
+     * @return a future that completes on any thread; it fails if the broker is unknown, unreachable or too slow, in
+     *     which case the broker may still have processed the request
      */
     CompletableFuture<ApiMessage> ask(int brokerId, short apiKey, ApiMessage request, Duration timeout);
 }

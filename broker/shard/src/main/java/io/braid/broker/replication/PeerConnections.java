@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Keeps a connection to each broker that was asked something, made at the first question and again when it has ended or the broker has moved. Thread-safe.
+ * Keeps one connection to each broker. A connection is opened by the first request, and reopened after it closes or the
+ * broker's address changes. Thread-safe.
  */
 public final class PeerConnections implements PeerCalls, AutoCloseable {
     private static final short VERSION = 0;
@@ -25,7 +26,7 @@ public final class PeerConnections implements PeerCalls, AutoCloseable {
     private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /** @param options how to connect to brokers */
+    /** Creates the pool without connecting to any broker. */
     public PeerConnections(ClusterView membership, EventLoopGroup group, ConnectOptions options) {
         this.membership = membership;
         this.group = group;
@@ -50,7 +51,7 @@ public final class PeerConnections implements PeerCalls, AutoCloseable {
         Optional<Endpoint> at =
                 membership.image().broker(brokerId).flatMap(broker -> broker.endpoint(ReplicationApis.LISTENER));
         if (at.isEmpty() || closed) {
-            return CompletableFuture.failedFuture(new IOException("broker " + brokerId + " is not known"));
+            return CompletableFuture.failedFuture(new IOException("unknown broker " + brokerId));
         }
         Peer peer = peers.compute(brokerId, (id, known) -> {
             if (known != null && known.usable(at.get())) {

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks other brokers on their {@code inter.broker.listener}, on a connection for each question: they are few and far between.
+ * Queries other brokers on their {@code inter.broker.listener}. Requests are rare, so each uses a new connection.
  * Thread-safe.
  */
 public final class PeerHighWatermarks implements HighWatermarks {
@@ -29,7 +29,6 @@ public final class PeerHighWatermarks implements HighWatermarks {
     private final EventLoopGroup group;
     private final ConnectOptions options;
 
-    /** @param options how to connect to brokers */
     public PeerHighWatermarks(ClusterView membership, EventLoopGroup group, ConnectOptions options) {
         this.options = options;
         this.membership = membership;
@@ -41,7 +40,7 @@ public final class PeerHighWatermarks implements HighWatermarks {
         ClusterImage image = membership.image();
         Optional<Endpoint> at = image.broker(brokerId).flatMap(broker -> broker.endpoint(ReplicationApis.LISTENER));
         if (at.isEmpty()) {
-            return CompletableFuture.failedFuture(new IOException("broker " + brokerId + " is not known"));
+            return CompletableFuture.failedFuture(new IOException("unknown broker " + brokerId));
         }
         return ProtocolClient.connect(at.get().host(), at.get().port(), ReplicationApis.CATALOG, group, options)
                 .thenCompose(client -> client.send(
@@ -57,6 +56,6 @@ public final class PeerHighWatermarks implements HighWatermarks {
         boolean whole = answer.error() == Errors.NONE && answer.highWatermarks().size() == count;
         return whole
                 ? CompletableFuture.completedFuture(answer.highWatermarks())
-                : CompletableFuture.failedFuture(new IOException("no high watermarks: " + answer.error()));
+                : CompletableFuture.failedFuture(new IOException("the high watermark request failed: " + answer.error()));
     }
 }

@@ -5,24 +5,24 @@ import io.braid.protocol.network.ConnectOptions;
 import java.time.Duration;
 
 /**
- * How a follower fetches.
+ * The fetch settings of a follower.
  *
- * @param brokerId this broker
- * @param maxBytes of entries in an answer
- * @param maxWaitMs how long a leader keeps a request without news
- * @param copying how shards are copied in whose in-sync set this broker is not, until {@link LeaderLinks#copy} says otherwise
- * @param connect how to connect to leaders
+ * @param brokerId the id of this broker
+ * @param maxBytes the maximum size of the entries in a response
+ * @param maxWaitMs the time for which a leader parks a request without updates
+ * @param copying the initial limits on catch-up replication, which {@link LeaderLinks#copy} can change
+ * @param connect the options for connections to leaders
  */
 public record ReplicaFetchSettings(
         int brokerId, int maxBytes, int maxWaitMs, CopyLimits copying, ConnectOptions connect) {
     private static final int SILENCE_MS = 2000;
 
-    /** A request that has no answer for so long means that the connection is dead. */
+    /** Returns the time without a response after which the connection is considered dead. */
     Duration requestTimeout() {
         return Duration.ofMillis(maxWaitMs + SILENCE_MS);
     }
 
-    /** Entries that were received and are not appended yet, in one lane; beyond it nothing more is asked for. */
+    /** Returns the limit on received but not yet appended entries in one lane. Above it, the lane stops fetching. */
     long maxUnappliedBytes() {
         return 4L * maxBytes;
     }

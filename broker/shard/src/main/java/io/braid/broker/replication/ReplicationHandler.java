@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the inter-broker listener answers. A follower is served only while the image knows its incarnation; one that knows a
- * newer image than we do waits a moment for ours. Thread-safe; the state of a connection is owned by its event loop.
+ * Handles the requests on the inter-broker listener. A follower is served only while the metadata image contains its
+ * incarnation; if the follower has a newer image, its request waits briefly for ours. Thread-safe; the state of a
+ * connection is owned by its event loop.
  */
 public final class ReplicationHandler implements RequestHandler, AutoCloseable {
     private static final long IMAGE_WAIT_MS = 1000;
@@ -40,9 +41,11 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param highWatermarks of what this broker leads
-     * @param others answers what else brokers ask
-     * @param readers run reads that may wait for the disk
+     * Creates the handler.
+     *
+     * @param highWatermarks looks up the partitions that this broker leads
+     * @param others handles all other requests from brokers
+     * @param readers runs reads that may block on disk I/O
      */
     public ReplicationHandler(
             int brokerId,
@@ -61,7 +64,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         this.others = others;
     }
 
-    /** A connection with a follower's session, and requests that wait until it is admitted. */
+    /** A connection with a follower's session, and the requests that wait for the session to be admitted. */
     private static final class Connection {
         final ConnectionState state;
         final Queue<RequestContext> early = new ArrayDeque<>();
@@ -84,7 +87,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** Ends the sessions of incarnations that are over, on any thread. */
+    /** Ends the sessions of outdated broker incarnations. May be called from any thread. */
     public void onImage(ClusterImage image) {
         for (Connection connection : connections) {
             connection
@@ -92,18 +95,18 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
                     .eventLoop()
                     .execute(() -> connection.session.ifPresent(session -> {
                         if (refusal(session.follower(), image) != Errors.NONE) {
-                            session.end(Errors.STALE_BROKER_EPOCH, "the broker was registered anew");
+                            session.end(Errors.STALE_BROKER_EPOCH, "the broker has re-registered");
                         }
                     }));
         }
     }
 
-    /** Lets go of what followers left behind; call it now and then. */
+    /** Releases snapshots that followers have abandoned. Must be called periodically. */
     public void expire() {
         snapshots.expire(System.nanoTime());
     }
 
-    /** Sessions that are open; any thread. */
+    /** Returns the number of open sessions. May be called from any thread. */
     public int sessions() {
         return connections.size();
     }
@@ -171,7 +174,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    // ---- copies
+    // ---- snapshots
 
     private void snapshot(RequestContext context) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
@@ -180,18 +183,18 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             Errors refusal = refusal(request.follower(), image);
             Optional<ShardImage> shard = image.shard(request.shardId());
             if (refusal != Errors.NONE) {
-                context.reply(ReplicaSnapshotResponse.failed(refusal, "the follower is not known"));
+                context.reply(ReplicaSnapshotResponse.failed(refusal, "unknown follower"));
             } else if (shard.isEmpty()
                     || shard.get().leader() != brokerId
                     || shard.get().leaderEpoch() != request.leaderEpoch()) {
-                context.reply(ReplicaSnapshotResponse.failed(Errors.NOT_LEADER_OR_FOLLOWER, "another leader"));
+                context.reply(ReplicaSnapshotResponse.failed(Errors.NOT_LEADER_OR_FOLLOWER, "the shard has a different leader or leader epoch"));
             } else {
                 snapshots.open(context);
             }
         });
     }
 
-    // ---- measuring
+    // ---- high watermarks
 
     private void highWatermarks(RequestContext context) {
         HighWatermarksRequest request = (HighWatermarksRequest) context.body();
@@ -209,9 +212,12 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    // ---- who may
+    // ---- admission
 
-    /** Runs the action on the connection's event loop, at once or when our image has caught up with what the peer knows. */
+    /**
+     * Runs the action on the connection's event loop, either immediately or once our image has caught up with the
+     * peer's.
+     */
     private void whenKnown(RequestContext context, Follower follower, long version, Runnable action) {
         membership.onVersionSeen(version);
         if (refusal(follower, membership.image()) == Errors.NONE

@@ -6,9 +6,9 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** One shard in a {@link LeaderSession}: how far its follower was sent. Owned by the session. */
+/** One shard in a {@link LeaderSession}, with the position up to which entries have been sent. Owned by the session. */
 final class ServedShard {
-    /** No commit LSN. */
+    /** Marks an unknown commit LSN. */
     static final long NONE = -1;
 
     final int shardId;
@@ -19,33 +19,33 @@ final class ServedShard {
     int lastEpoch;
     long ackLsn;
 
-    /** Commit LSN that the follower was told, and the newest that the session knows. */
+    /** The commit LSN last sent to the follower. {@code commitLsn} is the latest one that the session knows. */
     volatile long toldCommitLsn = NONE; // read by the shard thread
 
     long commitLsn = NONE;
 
-    /** Of the leader's log, as it was last seen. */
+    /** The start LSN of the leader's log when it was last read. */
     long startLsn;
 
-    /** In the session's queue of shards to look at. */
+    /** Whether the shard is in the session's queue of shards to read. */
     boolean queued;
 
-    /** A fetch is at the shard: it waits there, or its answer is on its way. */
+    /** Whether a fetch is waiting at the shard or its result is in flight. */
     boolean looking;
 
-    /** Of that fetch: the answer to an earlier one is of no use. */
+    /** The id of that fetch. Results of earlier fetches are discarded. */
     int look;
 
-    /** The follower has more since the shard was last told. */
+    /** Whether the follower has acknowledged entries that the shard does not know about yet. */
     boolean ackPending;
 
-    /** An error or a divergence was sent: nothing more until the follower sets its place anew. */
+    /** Whether an error or a divergence was sent. Nothing more is sent until the follower resets its position. */
     boolean stopped;
 
-    /** In the session's list of commit LSNs to be told. */
+    /** Whether the shard is in the session's list of commit LSNs to send. */
     boolean commitPending;
 
-    /** The last look filled what was asked for: the follower is behind, and what it reads may be cold. */
+    /** Whether the last read filled its limit, which means that the follower is lagging and its reads may be cold. */
     boolean behind;
 
     boolean forgotten;
@@ -55,7 +55,12 @@ final class ServedShard {
 
     private record Commit(long leaderEpoch, long lsn) {}
 
-    /** @param onCommit told that more is committed than the follower knows, until {@link #takeCommit}; on the shard thread */
+    /**
+     * Creates the state of a shard.
+     *
+     * @param onCommit called on the shard thread when the commit LSN passes the one that the follower knows, and
+     *     not again until {@link #takeCommit}
+     */
     ServedShard(int shardId, Consumer<ServedShard> onCommit) {
         this.shardId = shardId;
         this.interest = (shard, epoch, lsn) -> {
@@ -68,7 +73,7 @@ final class ServedShard {
         };
     }
 
-    /** Takes over the commit LSN that was last signalled; the next one is signalled again. */
+    /** Adopts the last signaled commit LSN and re-enables the signal. */
     void takeCommit() {
         commitSignalled.set(false);
         Commit taken = newest;
@@ -77,7 +82,7 @@ final class ServedShard {
         }
     }
 
-    /** True when the follower sets its place anew. */
+    /** Applies a position from the follower and returns whether it starts a new attempt. */
     boolean update(Position position) {
         boolean anew = position.attempt() != attempt || position.leaderEpoch() != leaderEpoch;
         if (anew) {
@@ -96,7 +101,7 @@ final class ServedShard {
         return anew;
     }
 
-    /** Entries up to {@code endLsn} are on their way to the follower. */
+    /** Records that the entries up to {@code endLsn} are in flight to the follower. */
     void sentTo(long endLsn) {
         nextLsn = endLsn;
         lastEpoch = ReplicaFetch.CONTINUES;

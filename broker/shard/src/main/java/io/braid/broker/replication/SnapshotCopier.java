@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies whole shards from leaders, one after the other, on a thread of its own that may wait for disks and peers. A copy that
- * breaks off goes on with the files that are missing when it is asked for again. Thread-safe.
+ * Copies entire shards from their leaders, one at a time, on a dedicated thread that may block on disks and peers. When
+ * an interrupted copy is retried, it resumes with the missing files. Thread-safe.
  */
 final class SnapshotCopier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopier.class);
@@ -41,7 +41,7 @@ final class SnapshotCopier implements AutoCloseable {
     private static final short VERSION = 0;
     private static final int CHUNK_BYTES = 1 << 20;
     private static final Duration MANIFEST_TIMEOUT =
-            Duration.ofSeconds(60); // the leader reads all files for their CRCs
+            Duration.ofSeconds(60); // The leader reads all files to compute their CRCs.
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
     private static final long CONNECT_TIMEOUT_S = 6;
     private static final long THROTTLE_STEP_MS = 10;
@@ -59,7 +59,7 @@ final class SnapshotCopier implements AutoCloseable {
         return made;
     });
     private volatile boolean closed;
-    private volatile Optional<ProtocolClient> client = Optional.empty(); // of the copy under way
+    private volatile Optional<ProtocolClient> client = Optional.empty(); // The connection of the copy in flight.
 
     SnapshotCopier(
             ReplicaFetchSettings settings,
@@ -77,15 +77,15 @@ final class SnapshotCopier implements AutoCloseable {
     /**
      * One shard to copy.
      *
-     * @param endpoint of the leader
-     * @param wanted false once the shard has another leader; asked on any thread
+     * @param endpoint the leader's endpoint
+     * @param wanted returns false once the shard has another leader; called on any thread
      */
     record Job(int leaderId, Optional<Endpoint> endpoint, int shardId, int leaderEpoch, BooleanSupplier wanted) {}
 
     /**
-     * Copies a shard, some time.
+     * Queues the copy of a shard.
      *
-     * @param then run by {@code on} when that is done, or a while after it broke off
+     * @param then runs on {@code on} when the copy completes, or after a backoff if it fails
      */
     void copy(Job job, ScheduledExecutorService on, Runnable then) {
         try {
@@ -101,7 +101,7 @@ final class SnapshotCopier implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.shutdown(); // no interrupt: it would close the file that is written
+        thread.shutdown(); // An interrupt would close the file that is being written.
         client.ifPresent(ProtocolClient::close);
         try {
             if (!thread.awaitTermination(10, TimeUnit.SECONDS)) {
@@ -177,7 +177,7 @@ final class SnapshotCopier implements AutoCloseable {
         }
     }
 
-    /** False when the copy is not wanted any more. */
+    /** Returns false if the copy is no longer needed. */
     private boolean copyFiles(Job job, ProtocolClient client, long snapshotId, SnapshotInstall install)
             throws IOException, InterruptedException {
         int corrupt = 0;
@@ -249,7 +249,7 @@ final class SnapshotCopier implements AutoCloseable {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + timeout, e);
+            throw new IOException("no response within " + timeout, e);
         }
     }
 }

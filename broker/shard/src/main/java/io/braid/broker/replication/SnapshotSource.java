@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves copies of shards: pins a log's files for a follower and gives out their bytes. A copy that nobody asks for is let go
- * after a minute. Thread-safe; files are read on reader threads.
+ * Serves shard snapshots: pins the files of a log for a follower and returns their contents. A snapshot that is not
+ * read for a minute is released. Thread-safe; files are read on reader threads.
  */
 public final class SnapshotSource implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSource.class);
@@ -37,21 +37,21 @@ public final class SnapshotSource implements AutoCloseable {
     @FunctionalInterface
     public interface Logs {
         /**
-         * Takes it, some time.
+         * Takes a snapshot asynchronously.
          *
-         * @param found given the snapshot, or a failure; on any thread
+         * @param found receives the snapshot or the failure, on any thread
          */
         void snapshot(int shardId, Found found);
     }
 
-    /** Hears of a snapshot. */
+    /** Receives the result of a snapshot request. */
     public interface Found {
         void found(LogSnapshot snapshot);
 
         void failed(Errors error, String message);
     }
 
-    /** A pinned copy for one follower. */
+    /** A snapshot that is pinned for one follower. */
     private static final class Copy {
         final int brokerId;
         final int shardId;
@@ -76,7 +76,7 @@ public final class SnapshotSource implements AutoCloseable {
         this.readers = readers;
     }
 
-    /** Pins a shard and lists its files. The follower was checked. */
+    /** Pins a shard's files and lists them. The follower has already been validated. */
     void open(RequestContext context) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         int brokerId = request.follower().brokerId();
@@ -107,13 +107,13 @@ public final class SnapshotSource implements AutoCloseable {
         return ReplicaSnapshotResponse.of(id, manifest);
     }
 
-    /** Gives out bytes of a file, or ends a copy. */
+    /** Returns a chunk of a file, or releases the snapshot. */
     void chunk(RequestContext context) {
         ReplicaSnapshotChunkRequest request = (ReplicaSnapshotChunkRequest) context.body();
         Copy copy = request.maxBytes() == 0 ? copies.remove(request.snapshotId()) : copies.get(request.snapshotId());
         if (copy == null) {
             context.reply(ReplicaSnapshotChunkResponse.failed(
-                    Errors.SNAPSHOT_NOT_FOUND, "copy " + request.snapshotId() + " has ended"));
+                    Errors.SNAPSHOT_NOT_FOUND, "snapshot " + request.snapshotId() + " has been released"));
         } else if (request.maxBytes() == 0) {
             copy.snapshot.close();
             context.reply(ReplicaSnapshotChunkResponse.of(FetchedRecords.EMPTY));
@@ -137,7 +137,7 @@ public final class SnapshotSource implements AutoCloseable {
                         : FetchedRecords.EMPTY);
     }
 
-    /** Lets go of copies that nobody has asked for lately. */
+    /** Releases the snapshots that have not been read recently. */
     void expire(long nowNs) {
         closeIf(copy -> nowNs - copy.usedNs > IDLE_NS);
     }
@@ -169,7 +169,7 @@ public final class SnapshotSource implements AutoCloseable {
         try {
             readers.execute(() -> context.reply(answer(context, read, failure)));
         } catch (RejectedExecutionException e) {
-            context.reply(failure.of(Errors.KAFKA_STORAGE_ERROR, "the broker stops"));
+            context.reply(failure.of(Errors.KAFKA_STORAGE_ERROR, "the broker is shutting down"));
         }
     }
 

@@ -4,11 +4,11 @@ import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import java.io.IOException;
 
-/** Where the copy of a shard's log goes. Blocks: for the thread of the copier. */
+/** The destination of a shard snapshot. Its methods block and are called on the copier thread. */
 public interface SnapshotTarget {
-    /** Begins a copy, or goes on with one that was left off. */
+    /** Starts a copy, or resumes an interrupted one. */
     SnapshotInstall begin(int shardId, SnapshotManifest manifest) throws IOException;
 
-    /** Puts the complete copy in the place of the shard's log, which is then open again. */
+    /** Replaces the shard's log with the completed copy and reopens it. */
     void finish(int shardId, SnapshotInstall install) throws IOException;
 }

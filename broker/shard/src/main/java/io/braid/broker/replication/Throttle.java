@@ -1,8 +1,8 @@
 package io.braid.broker.replication;
 
 /**
- * Bytes a second, allowed to run ahead by a tenth of a second. Thread-safe: the copies of one node share it. The rate may change
- * at any time; what is not paid for yet is paid for at the new one.
+ * A byte rate limit that allows a burst of a tenth of a second. Thread-safe, and shared by all copies on a node. The
+ * rate may change at any time, and the new rate also applies to outstanding debt.
  */
 final class Throttle {
     private static final double NS_PER_SECOND = 1e9;
@@ -24,7 +24,7 @@ final class Throttle {
         bytesPerSecond = newBytesPerSecond;
     }
 
-    /** Counts bytes that have come. */
+    /** Records received bytes. */
     synchronized void add(long bytes, long nowNs) {
         long from = used && paidUntilNs - nowNs > 0 ? paidUntilNs : nowNs;
         used = true;
@@ -32,14 +32,15 @@ final class Throttle {
     }
 
     /**
-     * How much to ask for in one go: what the rate allows in a 50th of a second, so that nobody waits long for what others copy. A replica that is
-     * about to join the in-sync set still copies in this way, and writes wait for its acknowledgements.
+     * Returns the size of one request: the bytes that the rate allows in a 50th of a second, so that no shard waits
+     * long for other copies. A replica that is about to join the ISR is still throttled, and writes already wait for
+     * its acknowledgements.
      */
     synchronized int atOnce(int mostBytes) {
         return (int) Math.min(mostBytes, Math.max(SMALLEST_TURN, bytesPerSecond / TURNS_PER_SECOND));
     }
 
-    /** How long to wait before more is asked for, 0 for not at all. */
+    /** Returns the time to wait before the next request, or 0. */
     synchronized long delayNs(long nowNs) {
         return used ? Math.max(0, paidUntilNs - nowNs - AHEAD_NS) : 0;
     }

@@ -1,9 +1,11 @@
 /**
- * How shards get from leaders to followers: the network around the replica cores of {@code io.braid.broker.shard}.
+ * Replication of shards from leaders to followers: the network layer around the replica cores in
+ * {@code io.braid.broker.shard}.
  *
- * <p>A follower pulls. For each leader it has a {@link io.braid.broker.replication.LeaderLink} with two lanes
- * ({@link io.braid.broker.replication.FetchLane}), each a connection with a few requests on their way; at the leader a
- * {@link io.braid.broker.replication.LeaderSession} holds requests until a shard has news. Both sides of a connection are
- * owned by its event loop; what touches a log runs on shard threads. Read {@code LeaderSession}, then {@code FetchLane}.
+ * <p>Followers pull. A follower has one {@link io.braid.broker.replication.LeaderLink} per leader with two lanes
+ * ({@link io.braid.broker.replication.FetchLane}), each of which is a connection with a few requests in flight. On the
+ * leader, a {@link io.braid.broker.replication.LeaderSession} parks requests until a shard has updates. Each side of a
+ * connection is owned by its event loop, and all log access runs on shard threads. Start with {@code LeaderSession},
+ * then read {@code FetchLane}.
  */
 package io.braid.broker.replication;
