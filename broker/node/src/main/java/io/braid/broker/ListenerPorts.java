@@ -98,7 +98,7 @@ final class ListenerPorts implements AutoCloseable {
         }
         return config.quorum().voters().isEmpty()
                 ? "port 0 picks a free one: " + freePorts(config)
-                : "set addresses that are free, and tell the other nodes where they are in quorum.voters";
+                : "set addresses that are free, and tell the other nodes where they are in controller.quorum.voters";
     }
 
     /** The options that let another node of this configuration run on the same machine, beside a directory of its own. */

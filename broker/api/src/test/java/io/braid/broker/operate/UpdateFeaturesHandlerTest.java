@@ -32,11 +32,11 @@ class UpdateFeaturesHandlerTest {
             new UpdateFeaturesHandler(new LocalMetadata(controller), Authorizer.ALLOW_ALL);
 
     @Test
-    void updateOfNoFeatureSucceeds() {
+    void emptyUpdateSucceeds() {
         assertThat(Errors.forCode(update(1).errorCode())).isEqualTo(Errors.NONE);
     }
 
-    /** An error is that of the request, also in versions whose answer has room for one a feature. */
+    /** An error fails the entire request, even in versions whose response has per-feature results. */
     @ParameterizedTest
     @CsvSource({
         "elsewhere.version, 1, 1",
@@ -48,7 +48,7 @@ class UpdateFeaturesHandlerTest {
         "transaction.version, -1, 2",
         "transaction.version, 1, 1",
     })
-    void levelThatCannotBeHadIsAnInvalidVersion(String feature, short level, byte upgradeType) {
+    void unsupportedLevelIsAnInvalidUpdateVersion(String feature, short level, byte upgradeType) {
         for (int version = 0; version <= 2; version++) {
             UpdateFeaturesResponseData answer = update(
                     version,

@@ -2,14 +2,14 @@ package io.braid.broker.config;
 
 import io.braid.image.TopicImage;
 
-/** How a view gives its records: the values of {@code view.records}. */
+/** The format in which a view returns its records: the values of {@code view.records}. */
 public enum ViewRecords {
-    /** Packed into batches of its own, with headers that say where each comes from. */
+    /** Records are repacked into new batches, with headers that identify their source. */
     WITH_SOURCE("with-source"),
-    /** In the batches in which they were sent. */
+    /** Records stay in the batches in which they were produced. */
     AS_STORED("as-stored");
 
-    /** The setting's name. */
+    /** The name of the configuration key. */
     public static final String KEY = "view.records";
 
     private final String value;
@@ -18,7 +18,7 @@ public enum ViewRecords {
         this.value = value;
     }
 
-    /** In settings. */
+    /** Returns the configuration value. */
     public String value() {
         return value;
     }

@@ -66,20 +66,20 @@ class ConfigTableTest {
                 "max.connections.per.ip.overrides | '10.0.0.7:5, [::1]:0,::1:7,some.host:9' | -",
                 "max.connections.per.ip.overrides | 10.0.0.7            | 'must be a list of host:connections, such as 10.0.0.7:100'",
             })
-    void eachValueIsAllowedOrSaysWhatIs(String key, String value, String problem) {
+    void eachValueIsAcceptedOrRejectedWithAReason(String key, String value, String problem) {
         assertThat(NodeKeys.TABLE.check(key, value).map(ConfigProblem::reason).orElse(null))
                 .isEqualTo(problem);
     }
 
     @Test
-    void whoAsksABrokerGetsPlainText() {
+    void describedDocumentationIsPlainText() {
         assertThat(NodeKeys.ADMIN_LISTENER.documentation()).contains("the interface at /v1");
         assertThat(NodeKeys.TABLE.keys())
                 .allSatisfy(key -> assertThat(key.documentation()).doesNotContain("]("));
     }
 
     @Test
-    void everyProblemIsListedAtOnce() {
+    void allProblemsAreReportedTogether() {
         assertThatThrownBy(() -> NodeConfig.parse(Map.of("node.id", "x", "flush", "y", "no.such.key.at.all", "z")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(
@@ -90,14 +90,14 @@ class ConfigTableTest {
     }
 
     @Test
-    void problemIsOneLineHoweverTheValueLooks() {
+    void problemIsOneLineForAnyValue() {
         ConfigProblem problem = new ConfigProblem("a\nb", "x".repeat(1000) + "\u001b[31m", "must be y");
 
         assertThat(problem.message()).hasSizeLessThan(300).doesNotContain("\n", "\u001b");
     }
 
     @Test
-    void strongerUnitWinsOverCoarserOne() throws ConfigException {
+    void finerUnitTakesPrecedenceOverCoarserOne() throws ConfigException {
         assertThat(NodeKeys.TABLE.parse(Map.of("log.retention.hours", "2")).get(TopicDefaultKeys.LOG_RETENTION_MS))
                 .isEqualTo(7_200_000L);
         assertThat(NodeKeys.TABLE
@@ -111,7 +111,7 @@ class ConfigTableTest {
     }
 
     @Test
-    void namesOfOneKeyMustAgree() throws ConfigException {
+    void keyAndAliasMustAgree() throws ConfigException {
         assertThat(NodeKeys.TABLE
                         .parse(Map.of("broker.id", "7", "node.id", "7"))
                         .get(NodeKeys.NODE_ID))
@@ -121,7 +121,7 @@ class ConfigTableTest {
     }
 
     @Test
-    void theCommandLineWinsUnderWhateverName() throws ConfigException {
+    void commandLineTakesPrecedenceUnderAnyAlias() throws ConfigException {
         NodeConfigSources sources = new NodeConfigSources()
                 .environment(Map.of("BRAID_LOG_RETENTION_MS", "5", "BRAID_NODE_ID", "7"))
                 .settings(Map.of("log.retention.hours", "1", "broker.id", "8"));
@@ -132,7 +132,7 @@ class ConfigTableTest {
     }
 
     @Test
-    void keysWithoutEffectAreTakenAndNamed() throws ConfigException {
+    void keysWithoutEffectAreAcceptedAndListed() throws ConfigException {
         NodeConfig config = NodeConfig.parse(
                 Map.of("num.partitions", "2", "num.replica.fetchers", "2", "transaction.state.log.min.isr", "1"));
 

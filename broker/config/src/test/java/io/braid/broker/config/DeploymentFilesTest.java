@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The variables that containers are given are those of keys. */
+/** Checks that the variables in the deployment files are configuration keys. */
 class DeploymentFilesTest {
 
     private static final Pattern VARIABLE = Pattern.compile("(?m)^[^#\\n]*?\\b(BRAID_[A-Z_]+)(?:=|: ?|$)");

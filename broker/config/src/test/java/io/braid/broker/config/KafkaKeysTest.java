@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is written for Apache Kafka's brokers. */
+/** Tests configurations that were written for Apache Kafka. */
 class KafkaKeysTest {
 
     @Test
-    void everyKeyWithItsDefaultIsTakenUnlessTheClusterWouldBeAnother() throws IOException {
+    void everyKafkaDefaultIsAcceptedUnlessIgnoringItIsUnsafe() throws IOException {
         Map<String, String> refused = new TreeMap<>();
         keysOfKafka().forEach((name, value) -> {
-            // A key without a default, which an empty text would not stand for.
+            // An empty string cannot represent a key without a default.
             boolean known = value.isEmpty()
                     && (NodeKeys.TABLE.find(name).isPresent()
                             || NodeKeys.TABLE.names(name).size() > 1);
@@ -82,7 +82,7 @@ class KafkaKeysTest {
     }
 
     @Test
-    void exampleOfKafkaMakesANode() throws Exception {
+    void kafkaExampleConfigurationIsValid() throws Exception {
         NodeConfig.Listeners listeners = NodeConfig.parse(exampleOfKafka()).listeners();
 
         assertThat(listeners.clients()).containsExactly(Listener.parse("PLAINTEXT://:9092"));
@@ -99,7 +99,7 @@ class KafkaKeysTest {
                 "controller.quorum.bootstrap.servers=localhost:9099",
                 "process.roles=broker",
             })
-    void otherControllersHaveToBeNamedByTheirIds(String change) throws IOException {
+    void otherControllersMustBeListedAsVoters(String change) throws IOException {
         Map<String, String> texts = exampleOfKafka();
         texts.put(change.substring(0, change.indexOf('=')), change.substring(change.indexOf('=') + 1));
 
@@ -118,7 +118,7 @@ class KafkaKeysTest {
     }
 
     @Test
-    void sizesAndTimesAboveWhatANodeCanDoCountAsTheMostItCan() throws ConfigException {
+    void sizesAndTimesAboveTheMaximumAreCapped() throws ConfigException {
         NodeConfig config = NodeConfig.parse(Map.of(
                 "log.segment.bytes", "2147483647",
                 "log.flush.interval.ms", "9223372036854775807",

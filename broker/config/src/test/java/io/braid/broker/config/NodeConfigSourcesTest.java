@@ -139,7 +139,7 @@ class NodeConfigSourcesTest {
         "KAFKA_SECURITY_PROTOCOL, SASL_SSL",
         "KAFKA_LISTENERS, ''"
     })
-    void variableThatIsNoBrokerSettingIsOnlyNamedInTheLog(String name, String value) throws Exception {
+    void variableThatIsNotABrokerSettingIsOnlyLogged(String name, String value) throws Exception {
         NodeConfigSources sources = inImage("", name + "=" + value);
 
         assertThat(sources.parse().values().given())

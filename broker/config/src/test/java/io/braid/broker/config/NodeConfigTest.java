@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeConfigTest {
 
     @Test
-    void nodeThatIsToldNothingHasBothRoles() throws ConfigException {
+    void emptyConfigurationHasBothRoles() throws ConfigException {
         NodeConfig config = NodeConfig.parse(Map.of());
 
         assertThat(config.node().nodeId()).isEqualTo(1);
@@ -48,7 +48,7 @@ class NodeConfigTest {
                 "log.segment.initial.bytes=1073741824 | log.segment.initial.bytes | must be at most log.segment.bytes",
                 "broker.heartbeat.interval.ms=2000 | broker.heartbeat.interval.ms | at most half of",
             })
-    void keysThatDoNotFitTogetherAreRefused(String setting, String key, String reason) {
+    void inconsistentKeysAreRejected(String setting, String key, String reason) {
         String[] pair = setting.trim().split("=", 2);
 
         assertThatThrownBy(() -> NodeConfig.parse(Map.of(pair[0], pair[1])))
@@ -78,7 +78,7 @@ class NodeConfigTest {
                 "controller.quorum.voters=1@0.0.0.0:1 | nobody can connect to 0.0.0.0:1: name a host",
                 "admin.listener=h:1x | must be host:port, where port 0 picks a free one",
             })
-    void addressIsRefusedWithWhatIsWrongWithIt(String setting, String reason) {
+    void invalidAddressIsRejectedWithAReason(String setting, String reason) {
         String[] pair = setting.trim().split("=", 2);
 
         assertThatThrownBy(() -> NodeConfig.parse(Map.of(pair[0], pair[1])))
@@ -146,7 +146,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void variablesOfTheLauncherAreNoKeys() throws IOException {
+    void launcherVariablesAreNotKeys() throws IOException {
         String launcher = Files.readString(Path.of("../../bin/braid"));
         Matcher named = Pattern.compile("\\bBRAID_[A-Z_]+").matcher(launcher);
         Map<String, String> environment = new HashMap<>(Map.of("BRAID_BOOTSTRAP", "h:1", "BRAID_CONTROLLER", "h:1"));
@@ -159,7 +159,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void fileThatCannotBeReadIsNamed(@TempDir Path directory) throws IOException {
+    void unreadableFileIsReported(@TempDir Path directory) throws IOException {
         Path broken = Files.writeString(directory.resolve("broken"), "a=\\u00zz");
 
         assertThatThrownBy(() -> new NodeConfigSources().file(directory.resolve("missing")))

@@ -27,7 +27,7 @@ class TextFileTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
-    void editorsSaveTheSameText(Charset charset, boolean marked) throws IOException {
+    void decodesEncodingsThatEditorsWrite(Charset charset, boolean marked) throws IOException {
         assertThat(TextFile.read(file((marked ? "\uFEFF" : "") + TEXT, charset)))
                 .isEqualTo(TEXT);
     }
@@ -40,13 +40,13 @@ class TextFileTest {
                 "node.id=7  |broker.rack=a \t|",
                 "  node.id = 7|broker.rack : a",
             })
-    void aConfigurationMeansTheSameHoweverItIsSaved(String lines) throws IOException {
+    void configurationIsIndependentOfEncodingAndLineEndings(String lines) throws IOException {
         Path saved = file(lines.replace('|', '\n'), StandardCharsets.UTF_8);
         assertThat(new NodeConfigSources().file(saved).texts()).isEqualTo(Map.of("node.id", "7", "broker.rack", "a"));
     }
 
     @Test
-    void anotherEncodingIsNamedWithItsLine() throws IOException {
+    void unsupportedEncodingIsReportedWithItsLine() throws IOException {
         Path latin = file(TEXT.replace("œ", "oe"), StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> TextFile.read(latin))
                 .isInstanceOf(IOException.class)
@@ -54,7 +54,7 @@ class TextFileTest {
     }
 
     @Test
-    void emptyFilesAndTooLargeOnes() throws IOException {
+    void acceptsEmptyFilesAndRejectsOversizedOnes() throws IOException {
         assertThat(TextFile.read(file("", StandardCharsets.UTF_8))).isEmpty();
         Path large = directory.resolve("large");
         Files.write(large, new byte[TextFile.MAX_BYTES + 1]);

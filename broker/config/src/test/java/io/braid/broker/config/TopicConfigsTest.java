@@ -26,7 +26,7 @@ class TopicConfigsTest {
     }
 
     @Test
-    void everyTopicKeyOfKafkaIsKnown() throws IllegalAccessException {
+    void everyKafkaTopicKeyIsKnown() throws IllegalAccessException {
         TreeSet<String> missing = new TreeSet<>();
         for (var field : TopicConfig.class.getFields()) {
             if (field.getName().endsWith("_CONFIG") && !field.isAnnotationPresent(Deprecated.class)) {
@@ -70,13 +70,13 @@ class TopicConfigsTest {
                 "qzxj                    | 1              | unknown topic key",
                 "retention.m             | 1              | unknown topic key; did you mean retention.ms?",
             })
-    void eachValueIsAllowedOrSaysWhatIs(String key, String value, String problem) throws ConfigException {
+    void eachValueIsAcceptedOrRejectedWithAReason(String key, String value, String problem) throws ConfigException {
         assertThat(of(Map.of()).check(key, value).map(ConfigProblem::reason).orElse(null))
                 .isEqualTo(problem);
     }
 
     @Test
-    void strongestPlaceGivesTheValue() throws ConfigException {
+    void sourceWithHighestPrecedenceSuppliesTheValue() throws ConfigException {
         TopicConfigs configs = of(Map.of("log.retention.ms", "4"));
         DynamicConfigs both = new DynamicConfigs(Map.of("log.retention.ms", "2"), Map.of("log.retention.ms", "3"));
         DynamicConfigs all = new DynamicConfigs(Map.of(), Map.of("log.retention.ms", "3"));
@@ -115,7 +115,7 @@ class TopicConfigsTest {
     }
 
     @Test
-    void valuesAreDescribedAsTheyWereUnderstood() throws ConfigException {
+    void describedValuesAreNormalized() throws ConfigException {
         Map<String, String> written = Map.of(
                 "retention.ms", " 070000 ",
                 "preallocate", "TRUE",
@@ -140,14 +140,14 @@ class TopicConfigsTest {
         "segment.jitter.ms, ''",
         "leader.replication.throttled.replicas, ''",
     })
-    void synonymsAreTheKeysOfBrokersThatGiveADefault(String topicKey, String brokerKey) throws ConfigException {
+    void synonymsAreTheBrokerKeysThatSupplyTheDefault(String topicKey, String brokerKey) throws ConfigException {
         assertThat(find(of(Map.of()).describe(Map.of(), List.of(), DynamicConfigs.NONE), topicKey).synonyms().stream()
                         .map(ConfigEntry.Synonym::name))
                 .containsExactlyElementsOf(brokerKey.isEmpty() ? List.of() : List.of(brokerKey));
     }
 
     @Test
-    void theLeastCompactionLagIsAtMostTheLongestWhereverTheyAreSet() throws ConfigException {
+    void minCompactionLagMustNotExceedMaxFromAnySource() throws ConfigException {
         DynamicConfigs brokers = new DynamicConfigs(Map.of(), Map.of("log.cleaner.max.compaction.lag.ms", "5"));
         TopicConfigs topics = of(Map.of());
 
@@ -170,7 +170,7 @@ class TopicConfigsTest {
     }
 
     @Test
-    void settingsOfTheDataPathAreTheEffectiveOnes() throws ConfigException {
+    void dataPathUsesTheEffectiveSettings() throws ConfigException {
         TopicSettings settings = of(Map.of("message.max.bytes", "5000"))
                 .settings(
                         Map.of("cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime"),
@@ -195,7 +195,7 @@ class TopicConfigsTest {
     }
 
     @Test
-    void brokerKeysThatAreReadAtStartCannotBeAltered() throws ConfigException {
+    void staticBrokerKeysCannotBeAltered() throws ConfigException {
         BrokerConfigs broker = new BrokerConfigs(NodeKeys.TABLE.parse(Map.of("num.partitions", "3")));
 
         assertThat(broker.checkAlter("log.cleaner.min.compaction.lag.ms", "1")).isEmpty();
@@ -222,7 +222,7 @@ class TopicConfigsTest {
     }
 
     @Test
-    void brokersDescribeWhatNobodyHereKnowsAsASecret() throws ConfigException {
+    void unknownBrokerKeysAreDescribedAsSensitive() throws ConfigException {
         BrokerConfigs broker = new BrokerConfigs(NodeKeys.TABLE.parse(Map.of()));
         DynamicConfigs dynamic = new DynamicConfigs(Map.of("plugin.password", "p"), Map.of("plugin.user", "u"));
 
@@ -238,7 +238,7 @@ class TopicConfigsTest {
     }
 
     @Test
-    void brokersDescribeAKeyUnderItsOtherNamesToo() throws ConfigException {
+    void brokerKeysAreAlsoDescribedUnderTheirAliases() throws ConfigException {
         BrokerConfigs broker = new BrokerConfigs(NodeKeys.TABLE.parse(Map.of("broker.id", "7", "log.dir", "/d")));
 
         List<ConfigEntry> entries = broker.describe(DynamicConfigs.NONE);
@@ -250,12 +250,12 @@ class TopicConfigsTest {
         assertThat(find(entries, "log.retention.hours").value()).isEqualTo("168");
         DynamicConfigs dynamic = new DynamicConfigs(Map.of(), Map.of("log.retention.ms", "90000"));
         assertThat(find(broker.describe(dynamic), "log.retention.hours").value())
-                .as("no whole number")
+                .as("not an integer in this unit")
                 .isEmpty();
     }
 
     @Test
-    void groupKeysHaveTheirRange() throws ConfigException {
+    void groupKeysAreRangeChecked() throws ConfigException {
         GroupConfigs groups =
                 new GroupConfigs(NodeKeys.TABLE.parse(Map.of("group.consumer.max.assignment.interval.ms", "2000")));
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an administrator learns of tokens and keys that are refused. */
+/** Tests the diagnostics for rejected tokens and keys. */
 class TokenCheckTest {
     @TempDir
     Path directory;
@@ -49,7 +49,7 @@ class TokenCheckTest {
     }
 
     @Test
-    void theReasonIsThatOfTheTokenAndTheUserTheOneItNames() throws Exception {
+    void failureReportsTheReasonAndTheUserInTheToken() throws Exception {
         assertRefused(signer.make("braid", -10), "robot", "no longer valid");
         assertRefused(signer.make("another", 10), "robot", "Audience");
         assertRefused(new TestTokens().make("braid", 10), "robot", "Invalid JWS Signature");
@@ -57,7 +57,7 @@ class TokenCheckTest {
     }
 
     @Test
-    void aTokenWithoutANameIsNobodys() throws Exception {
+    void tokenWithoutAUserClaimHasNoUser() throws Exception {
         String token = base64("{\"alg\":\"RS256\"}") + "." + base64("{\"aud\":\"braid\"}") + "." + base64("signature");
         assertRefused(token, "", "Signature");
     }
@@ -67,7 +67,7 @@ class TokenCheckTest {
     }
 
     @Test
-    void aGoodTokenLogsItsUserIn() throws Exception {
+    void validTokenAuthenticatesItsUser() throws Exception {
         ListenerLogins.Attempt attempt = logins.begin("OAUTHBEARER");
         attempt.server().evaluateResponse(message(signer.make("braid", 10)));
         assertThat(attempt.server().isComplete()).isTrue();
@@ -133,7 +133,7 @@ class TokenCheckTest {
     }
 
     @Test
-    void keysThatCheckNothingAreRefusedAtTheStart() throws Exception {
+    void unusableSigningKeysAreRejectedAtStartup() throws Exception {
         assertKeysRefused("/etc/keys.json", "must begin with https:// or file://");
         assertKeysRefused("file:///no/keys.json", "cannot read /no/keys.json: no such file");
         Map.of(

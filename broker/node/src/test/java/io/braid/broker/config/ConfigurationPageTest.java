@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationPageTest {
 
     @Test
-    void pageIsWhatTheTablesSay() throws IOException {
+    void pageMatchesTheKeyTables() throws IOException {
         GeneratedPage.check("reference/configuration.md", ConfigurationPage.text());
     }
 }

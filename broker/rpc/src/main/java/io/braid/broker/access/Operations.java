@@ -18,7 +18,7 @@ import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Which operations exist on which type of resource, as Kafka has them. */
+/** The operations that Kafka defines for each resource type. */
 final class Operations {
 
     private static final List<AclOperation> ON_TOPIC =

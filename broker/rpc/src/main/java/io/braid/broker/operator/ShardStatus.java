@@ -1,11 +1,12 @@
 package io.braid.broker.operator;
 
 /**
- * What a broker holds of a shard. Immutable.
+ * The status of a broker's replica of a shard. Immutable.
  *
- * @param bytes of its log on the disk
- * @param nextLsn entries below are in its log
- * @param commitLsn entries below are known to be committed
- * @param appendedBytes of batches that it appended as the leader since the process began
+ * @param bytes the size of the log on disk
+ * @param nextLsn the end of the log
+ * @param commitLsn all entries below this LSN are known to be committed
+ * @param appendedBytes the size of the batches that this broker has appended as the leader since the process
+ *     started
  */
 public record ShardStatus(int shardId, boolean leads, long bytes, long nextLsn, long commitLsn, long appendedBytes) {}

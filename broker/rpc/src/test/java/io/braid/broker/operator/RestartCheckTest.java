@@ -18,7 +18,9 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers with one shard on all of them, and three controllers on the same nodes of which 1 leads. */
+/**
+ * Uses three brokers that all replicate one shard, and three controllers on the same nodes, with node 1 as the leader.
+ */
 class RestartCheckTest {
     private static final long SILENT_MS = 60_000;
 
@@ -58,17 +60,17 @@ class RestartCheckTest {
     }
 
     @Test
-    void aWholeClusterLetsAnyBrokerGo() {
+    void anyBrokerOfAHealthyClusterCanBeStopped() {
         for (int id = 1; id <= 4; id++) {
             assertThat(kinds(id)).isEmpty();
         }
     }
 
     @Test
-    void minInSyncMustBeLeft() {
+    void minInSyncReplicasMustRemain() {
         minInSync = 3;
         assertThat(kinds(1)).containsExactly("under-min-insync");
-        assertThat(kinds(4)).as("it has no shard").isEmpty();
+        assertThat(kinds(4)).as("the broker has no shards").isEmpty();
     }
 
     @Test
@@ -81,7 +83,7 @@ class RestartCheckTest {
     }
 
     @Test
-    void whatMovesMayNotBeStopped() {
+    void brokerWithAMovingShardCannotBeStopped() {
         ShardImage shard = controller.image().shards().get(0);
         controller.apply(new Command.MoveShards(List.of(new Command.ShardMove(shard.id(), List.of(1, 2, 4)))));
         for (int id = 1; id <= 4; id++) {
@@ -94,14 +96,14 @@ class RestartCheckTest {
         quorum = quorum(0, SILENT_MS);
         assertThat(kinds(1)).containsExactly("quorum");
         assertThat(kinds(2)).containsExactly("quorum");
-        assertThat(kinds(3)).as("it is gone already").isEmpty();
-        assertThat(kinds(4)).as("it is no controller").isEmpty();
+        assertThat(kinds(3)).as("the voter is already down").isEmpty();
+        assertThat(kinds(4)).as("the broker is not a controller").isEmpty();
         quorum = Optional.empty();
         assertThat(kinds(4)).containsExactly("quorum");
     }
 
     @Test
-    void anUnknownBrokerIsNamed() {
+    void unknownBrokerIsReported() {
         assertThat(kinds(9)).containsExactly("not-running");
     }
 }

@@ -28,7 +28,7 @@ class ReplicationMessageTest {
     private static final Follower FOLLOWER = new Follower("cluster", 1, 2, 77, ReplicationLane.CATCHING_UP);
 
     @Test
-    void fetchRequestComesBackAsItWas() {
+    void fetchRequestRoundTrips() {
         var positions = List.of(new Position(5, 1, 9, 1L << 40, 8, 12), new Position(6, 0, 0, 0, -1, 0));
         var request = new ReplicaFetchRequest(FOLLOWER, 3, 400, 1000, 1 << 20, positions, List.of(7, 300));
 
@@ -59,7 +59,7 @@ class ReplicationMessageTest {
     }
 
     @Test
-    void entriesOfSeveralShardsComeBackInTheirOrder() {
+    void entriesOfSeveralShardsRoundTripInOrder() {
         byte[] large = new byte[5000];
         Arrays.fill(large, (byte) 7);
         var first =
@@ -84,7 +84,7 @@ class ReplicationMessageTest {
     }
 
     @Test
-    void failureOfASessionComesBack() {
+    void sessionErrorRoundTrips() {
         var read = (ReplicaFetchResponse) copy(
                 ReplicaFetchResponse.failed(Errors.STALE_BROKER_EPOCH, "not known", 9), new ReplicaFetchResponse());
 
@@ -93,7 +93,7 @@ class ReplicationMessageTest {
     }
 
     @Test
-    void snapshotMessagesComeBack() {
+    void snapshotMessagesRoundTrip() {
         var manifest = new SnapshotManifest(99, List.of(new SnapshotFile("log.properties", 1L << 35, -5)));
         var request =
                 (ReplicaSnapshotRequest) copy(new ReplicaSnapshotRequest(FOLLOWER, 5, 6), new ReplicaSnapshotRequest());
@@ -118,7 +118,7 @@ class ReplicationMessageTest {
     }
 
     @Test
-    void lengthThatLiesIsRefused() {
+    void incorrectLengthIsRejected() {
         byte[] bytes = body(ReplicaFetchResponse.of(
                 1, List.of(news(1, Optional.empty(), FetchedRecords.of(List.of(part(new byte[9])))))));
         byte[] cut = Arrays.copyOf(bytes, bytes.length - 1);
@@ -157,7 +157,7 @@ class ReplicationMessageTest {
         return empty;
     }
 
-    /** As a response on the wire, behind its length, correlation id and (no) tagged fields. */
+    /** Returns the wire format of a response, without its length, correlation id and empty tagged fields. */
     private static byte[] body(ApiMessage message) {
         MessageEncoder encoder = new MessageEncoder();
         encoder.encodeResponse(

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Makes certificates (X.509, RFC 5280) with keys on P-256: an authority, and whom it signs for. The JDK can read certificates but has no
- * public way to make one. Immutable.
+ * A certificate authority that issues X.509 certificates (RFC 5280) with P-256 keys. The JDK can parse certificates but
+ * has no public API to create them. Immutable.
  */
 public final class CertificateAuthority {
     private static final byte[] ECDSA_WITH_SHA256 =
@@ -50,13 +50,9 @@ public final class CertificateAuthority {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'");
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /**
-     * A private key and its certificate.
-     *
-     * @param certificate of the key
-     */
+    /** A private key and its certificate. */
     public record Identity(PrivateKey key, X509Certificate certificate) {
-        /** What {@link #keyPem} and {@link #certificatePem} have written. */
+        /** Parses the output of {@link #keyPem} and {@link #certificatePem}. */
         public static Identity read(String keyPem, String certificatePem) throws GeneralSecurityException {
             byte[] key = Base64.getMimeDecoder().decode(keyPem.replaceAll("-----[^-]*-----", ""));
             return new Identity(
@@ -66,7 +62,7 @@ public final class CertificateAuthority {
                                     new ByteArrayInputStream(certificatePem.getBytes(StandardCharsets.US_ASCII))));
         }
 
-        /** The key, PKCS#8, without a password. */
+        /** Returns the key in unencrypted PKCS #8 PEM format. */
         public String keyPem() {
             return pem("PRIVATE KEY", key.getEncoded());
         }
@@ -86,7 +82,7 @@ public final class CertificateAuthority {
         this.authority = authority;
     }
 
-    /** A new authority, which signs for itself. */
+    /** Creates a CA with a self-signed certificate. */
     public static CertificateAuthority create(String name, Instant from, Duration valid)
             throws GeneralSecurityException {
         KeyPair keys = newKeys();
@@ -99,21 +95,21 @@ public final class CertificateAuthority {
                 keys.getPrivate(), sign(keys.getPrivate(), subject, subject, keys, from, valid, extensions)));
     }
 
-    /** An authority that exists. */
+    /** Returns a CA for an existing key and certificate. */
     public static CertificateAuthority of(Identity authority) {
         return new CertificateAuthority(authority);
     }
 
-    /** The authority itself; whoever has its key may sign. */
+    /** Returns the CA's own key and certificate. Anyone who has the key can issue certificates. */
     public Identity identity() {
         return authority;
     }
 
     /**
-     * A new key with a certificate for servers and clients.
+     * Generates a key and issues a certificate for server and client authentication.
      *
      * @param name the common name
-     * @param hosts names and addresses under which it is connected to; none for a client
+     * @param hosts the host names and IP addresses of a server; empty for a client
      */
     public Identity issue(String name, List<String> hosts, Instant from, Duration valid)
             throws GeneralSecurityException {
@@ -202,7 +198,7 @@ public final class CertificateAuthority {
             try {
                 return Der.value(Der.CONTEXT | 7, InetAddress.getByName(host).getAddress());
             } catch (UnknownHostException e) {
-                throw new IllegalArgumentException("not an address: " + host, e);
+                throw new IllegalArgumentException("invalid IP address: " + host, e);
             }
         }
         return Der.value(Der.CONTEXT | 2, host.getBytes(StandardCharsets.US_ASCII));

@@ -15,22 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks every few seconds whether files have changed, and reads them again when they have. Whoever renews a certificate replaces one
- * file after the other, so a change is taken when a second look finds the same. Thread-safe.
+ * Polls files every few seconds and reloads them when they change. A certificate renewal replaces the files one at a
+ * time, so a change is applied only after two consecutive polls see the same state. Thread-safe.
  */
 public final class CertificateFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
 
-    /** Between two looks, unless said otherwise. */
+    /** The default polling interval. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** Makes something of files. */
+    /** Loads a value from files. */
     @FunctionalInterface
     public interface Reader<T> {
         /**
-         * What the files say now.
+         * Reads the current contents of the files.
          *
-         * @throws IOException with one line that says what is wrong
+         * @throws IOException with a one-line message that describes the problem
          */
         T read() throws IOException;
     }
@@ -48,11 +48,12 @@ public final class CertificateFiles implements AutoCloseable {
     }
 
     /**
-     * Reads files now, and again whenever one of them has changed. What cannot be used then is logged, and the former stays.
+     * Loads files now, and again whenever one of them changes. If a reload fails, the error is logged and the previous
+     * value is kept.
      *
-     * @param what for the log
-     * @return gives the newest
-     * @throws IOException they cannot be used now
+     * @param what a description for the log
+     * @return a supplier of the latest value
+     * @throws IOException if the initial load fails
      */
     public <T> Supplier<T> follow(String what, List<Path> files, Reader<T> reader) throws IOException {
         Followed<T> followed = new Followed<>(what, files, reader);
@@ -68,7 +69,7 @@ public final class CertificateFiles implements AutoCloseable {
         looks.shutdownNow();
     }
 
-    /** What tells one content of a file from the next. */
+    /** The attributes that identify one version of a file. */
     private record Stamp(long modifiedMs, long size, String key) {
         static final Stamp MISSING = new Stamp(0, -1, "");
 
@@ -90,8 +91,8 @@ public final class CertificateFiles implements AutoCloseable {
         private final List<Path> files;
         private final Reader<T> reader;
         private volatile T newest;
-        private List<Stamp> taken; // as the newest was read, or could not be
-        private List<Stamp> seen; // at the last look
+        private List<Stamp> taken; // At the last load attempt.
+        private List<Stamp> seen; // At the last poll.
 
         Followed(String what, List<Path> files, Reader<T> reader) throws IOException {
             this.what = what;

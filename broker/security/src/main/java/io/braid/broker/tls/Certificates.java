@@ -18,20 +18,23 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Files with certificates, and what is wrong with them, said so that key and file can stand before it. Stateless. */
+/**
+ * Reads and diagnoses certificate files. Error messages are written to follow the configuration key and file name.
+ * Stateless.
+ */
 final class Certificates {
     private static final Pattern PEM = Pattern.compile(
             "-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]*)-----END (?:X509 |TRUSTED )?CERTIFICATE-----");
 
-    /** Some tools write a text before the first block. */
+    /** Some tools write explanatory text before the first block. */
     private static final int TYPE_BYTES = 1 << 16;
 
     private Certificates() {}
 
     /**
-     * All certificates of a PEM text, in their order.
+     * Returns all certificates in a PEM string, in order.
      *
-     * @throws CertificateException one of them is damaged, or there are none
+     * @throws CertificateException if one of them is corrupt or there are none
      */
     static List<X509Certificate> in(String pem) throws CertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
@@ -41,12 +44,12 @@ final class Certificates {
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes)));
         }
         if (certificates.isEmpty()) {
-            throw new CertificateException("has no certificate");
+            throw new CertificateException("contains no certificate");
         }
         return certificates;
     }
 
-    /** Why a file has nothing to read; empty if it has. */
+    /** Returns the reason why a file is unreadable or empty, if it is. */
     static Optional<String> flaw(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return in.read() < 0 ? Optional.of("the file is empty") : Optional.empty();
@@ -59,7 +62,7 @@ final class Certificates {
         }
     }
 
-    /** Which type of store a file is, by how it begins; "" for neither of them. */
+    /** Detects the store type from the start of a file. Returns an empty string if the type is unknown. */
     static String typeOf(Path file) throws IOException {
         byte[] begin;
         try (InputStream in = Files.newInputStream(file)) {
@@ -69,7 +72,7 @@ final class Certificates {
         if (text.startsWith("\u00FE\u00ED\u00FE\u00ED")) {
             return "JKS";
         }
-        if (text.startsWith("0")) { // a sequence in ASN.1
+        if (text.startsWith("0")) { // An ASN.1 SEQUENCE.
             return "PKCS12";
         }
         return text.contains("-----BEGIN ") ? "PEM" : "";

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Whether the nodes of the cluster talk to each other by TLS, and how. Thread-safe. */
+/** The TLS configuration, if any, for connections between the nodes of a cluster. Thread-safe. */
 public final class ClusterTls {
     private final Optional<Supplier<MutualTls>> tls;
 
@@ -29,10 +29,10 @@ public final class ClusterTls {
     }
 
     /**
-     * Reads the files that the configuration names, if it does; those for Raft only to see that they are what they should be.
+     * Loads the configured certificate files. The Raft files are only validated.
      *
-     * @param files reads them again when they change
-     * @throws IOException with one line, when one of them is not what it should be
+     * @param files reloads the files when they change
+     * @throws IOException with a one-line message if a file is invalid
      */
     public static ClusterTls of(NodeConfig config, CertificateFiles files) throws IOException {
         Optional<NodeConfig.TlsPaths> paths = TlsKeys.paths(config.values());
@@ -51,7 +51,11 @@ public final class ClusterTls {
         return List.of(files.key(), files.certificate(), files.authority());
     }
 
-    /** @param keys what the keys that name the files begin with */
+    /**
+     * Loads and validates one set of files.
+     *
+     * @param keys the prefix of the configuration keys that name the files
+     */
     private static MutualTls read(String keys, NodeConfig.TlsPaths files) throws IOException {
         String certificate = keys + ".certificate.file";
         List<X509Certificate> chain = read(certificate, files.certificate(), Certificates::in);
@@ -64,9 +68,13 @@ public final class ClusterTls {
         return MutualTls.of(files.key(), files.certificate(), files.authority());
     }
 
-    /** Finds something in the text of a file. */
+    /** Parses one item from the contents of a PEM file. */
     private interface Part<T> {
-        /** @throws GeneralSecurityException what is wrong with the file, as it can stand behind its name */
+        /**
+         * Parses the item.
+         *
+         * @throws GeneralSecurityException with a message that is written to follow the file's name
+         */
         T in(String pem) throws GeneralSecurityException;
     }
 
@@ -86,13 +94,13 @@ public final class ClusterTls {
         return new IOException(new ConfigProblem(key, file.toString(), reason).message());
     }
 
-    /** A listener for nodes only. */
+    /** Applies the TLS settings to a listener for other nodes. */
     public ServerConfig secured(ServerConfig listener) {
         return listener.withSecurity(
                 new ListenerSecurity(contexts(MutualTls::server), ListenerSecurity.PeerNames.ANONYMOUS, 0));
     }
 
-    /** The way to such a listener. */
+    /** Returns the options for connecting to such a listener. */
     public ConnectOptions options() {
         return ConnectOptions.DEFAULT.withRenewedTls(contexts(MutualTls::client));
     }

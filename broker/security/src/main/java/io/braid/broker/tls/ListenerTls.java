@@ -29,13 +29,13 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS on the listeners for clients, with Kafka's keys. Stateless; blocks while it reads files. */
+/** Configures TLS on client listeners from Kafka's keys. Stateless; blocks while it reads files. */
 public final class ListenerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
 
     /**
-     * Certificates go out as they are. Netty's default compresses them for each client that can take that, which saves a few hundred bytes and
-     * takes a quarter of what a handshake allocates.
+     * Disables certificate compression. Netty's default compresses the certificates for each client that supports it,
+     * which saves a few hundred bytes but accounts for a quarter of a handshake's allocations.
      */
     private static final OpenSslCertificateCompressionConfig NOT_COMPRESSED =
             OpenSslCertificateCompressionConfig.newBuilder().build();
@@ -43,9 +43,9 @@ public final class ListenerTls {
     private ListenerTls() {}
 
     /**
-     * Contexts for the connections of a listener, the newest that its files make.
+     * Returns a supplier of the listener's TLS context, which is rebuilt when its files change.
      *
-     * @throws IOException with one line: the key, its value, and what is wrong
+     * @throws IOException with a one-line message that names the key, its value and the problem
      */
     public static Supplier<SslContext> contexts(ListenerConfig config, CertificateFiles files) throws IOException {
         List<Path> followed = Stream.of(SslKeys.KEYSTORE_LOCATION, SslKeys.TRUSTSTORE_LOCATION)
@@ -56,7 +56,7 @@ public final class ListenerTls {
         return files.follow("listener " + config.listener().name(), followed, () -> context(config));
     }
 
-    /** Who a client is by its certificate; ANONYMOUS without one. */
+    /** Returns the mapping from client certificates to principals. A client without a certificate is ANONYMOUS. */
     public static ListenerSecurity.PeerNames names(ListenerConfig config) {
         if (clientAuth(config) == ClientAuth.NONE) {
             return ListenerSecurity.PeerNames.ANONYMOUS;
@@ -75,7 +75,7 @@ public final class ListenerTls {
         try {
             return new Principal(Principal.ANONYMOUS.type(), rules.getName(subject));
         } catch (IOException e) {
-            throw new SSLException("no rule of " + SslKeys.PRINCIPAL_RULES + " fits the certificate of " + subject, e);
+            throw new SSLException("no rule in " + SslKeys.PRINCIPAL_RULES + " matches the certificate of " + subject, e);
         }
     }
 

@@ -21,11 +21,12 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A private key in PEM, in any of the forms in which the usual tools write one: PKCS#8, with a password or without, and the older ones of RSA
- * (PKCS#1) and EC (SEC 1). Kafka's class takes the first alone, and on Java 17 none with a password that OpenSSL has encrypted in the last years.
+ * A PEM private key in any format that common tools write: PKCS #8 with or without a password, or the older formats for
+ * RSA (PKCS #1) and EC (SEC 1). Kafka's parser accepts only PKCS #8, and on Java 17 cannot decrypt keys that recent
+ * OpenSSL versions have encrypted.
  *
- * @param type what is before "PRIVATE KEY": "" for PKCS#8 without a password
- * @param text what is between the lines that mark it
+ * @param type the label before "PRIVATE KEY"; empty for unencrypted PKCS #8
+ * @param text the content between the BEGIN and END lines
  */
 record PemKey(String type, String text) {
     private static final Pattern BLOCK = Pattern.compile(
@@ -37,38 +38,38 @@ record PemKey(String type, String text) {
     private static final byte[] EC = Der.oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x02, 0x01);
 
     /**
-     * The first key in a text.
+     * Returns the first key in a PEM string.
      *
-     * @throws InvalidKeySpecException there is none
+     * @throws InvalidKeySpecException if there is none
      */
     static PemKey in(String pem) throws InvalidKeySpecException {
         Matcher block = BLOCK.matcher(pem);
         if (!block.find()) {
-            throw new InvalidKeySpecException("has no private key");
+            throw new InvalidKeySpecException("contains no private key");
         }
         return new PemKey(block.group(1).strip(), block.group(2));
     }
 
     /**
-     * The first key in a text whose readers know PKCS#8 without a password only.
+     * Returns the first key in a PEM string, for consumers that support only unencrypted PKCS #8.
      *
-     * @throws GeneralSecurityException there is none, or it is something else
+     * @throws GeneralSecurityException if there is no key or it has another format
      */
     static PrivateKey plain(String pem) throws GeneralSecurityException {
         PemKey key = in(pem);
         if (!key.type.isEmpty()) {
-            throw new InvalidKeySpecException("must be a PRIVATE KEY and not an " + key.type
-                    + " PRIVATE KEY: openssl pkcs8 -topk8 -nocrypt makes one of the other");
+            throw new InvalidKeySpecException("must be a PRIVATE KEY, not an " + key.type + " PRIVATE KEY; convert it with openssl pkcs8 -topk8 -nocrypt");
         }
         return key.read("");
     }
 
     /**
-     * The key itself.
+     * Decodes the key.
      *
-     * @param password "" for none
-     * @throws UnrecoverableKeyException the password does not open it; the message says so of the password
-     * @throws GeneralSecurityException it is damaged, or of an unknown kind
+     * @param password the password, or an empty string for none
+     * @throws UnrecoverableKeyException if the password is wrong; the message is written to follow the password's
+     *     configuration key
+     * @throws GeneralSecurityException if the key is corrupt or of an unsupported type
      */
     PrivateKey read(String password) throws GeneralSecurityException {
         PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(pkcs8(password));
@@ -76,17 +77,17 @@ record PemKey(String type, String text) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(key);
             } catch (InvalidKeySpecException e) {
-                // it is of another algorithm, or damaged
+                // The key has another algorithm or is corrupt.
             }
         }
         throw new InvalidKeySpecException(
-                "has a private key that is damaged, or neither of RSA nor EC, Ed25519 or DSA");
+                "the private key is corrupt, or is not an RSA, EC, Ed25519 or DSA key");
     }
 
     private byte[] pkcs8(String password) throws GeneralSecurityException {
         if (text.contains("Proc-Type")) {
             throw new InvalidKeySpecException(
-                    "has a private key that is encrypted in a form of long ago: openssl pkcs8 -topk8 makes today's of it");
+                    "the private key uses legacy PEM encryption; convert it with openssl pkcs8 -topk8");
         }
         byte[] key = Base64.getMimeDecoder().decode(text);
         return switch (type) {
@@ -94,13 +95,13 @@ record PemKey(String type, String text) {
             case "RSA" -> Der.sequence(VERSION, RSA, Der.value(Der.OCTET_STRING, key));
             case "EC" -> Der.sequence(VERSION, Der.sequence(EC, curve(key)), Der.value(Der.OCTET_STRING, key));
             case "ENCRYPTED" -> decrypted(key, password);
-            default -> throw new InvalidKeySpecException("has an unknown kind of key: " + type + " PRIVATE KEY");
+            default -> throw new InvalidKeySpecException("unsupported key type: " + type + " PRIVATE KEY");
         };
     }
 
     private static byte[] decrypted(byte[] key, String password) throws GeneralSecurityException {
         if (password.isEmpty()) {
-            throw new UnrecoverableKeyException("is not set, and the private key is encrypted");
+            throw new UnrecoverableKeyException("is required, because the private key is encrypted");
         }
         try {
             Optional<byte[]> plain = Pbes2.decrypt(key, password);
@@ -116,15 +117,15 @@ record PemKey(String type, String text) {
                     encrypted.getAlgParameters());
             return cipher.doFinal(encrypted.getEncryptedData());
         } catch (BadPaddingException e) {
-            throw new UnrecoverableKeyException("does not open the private key");
+            throw new UnrecoverableKeyException("does not decrypt the private key");
         } catch (IOException | NoSuchAlgorithmException | IllegalArgumentException e) {
             throw new InvalidKeySpecException(
-                    "has a private key that is damaged or uses an unsupported encryption; convert it with openssl pkcs8 -topk8",
+                    "the private key is corrupt or uses an unsupported encryption; convert it with openssl pkcs8 -topk8",
                     e);
         }
     }
 
-    /** The name of its curve, which a key of SEC 1 has behind its version and its number. */
+    /** Returns the curve of a SEC 1 key, which follows the version and the private value. */
     private static byte[] curve(byte[] key) throws InvalidKeySpecException {
         try {
             ByteBuffer fields = ByteBuffer.wrap(Der.contents(Der.SEQUENCE, ByteBuffer.wrap(key)));
@@ -132,7 +133,7 @@ record PemKey(String type, String text) {
             Der.contents(Der.OCTET_STRING, fields);
             return Der.contents(Der.CONTEXT_MADE, fields);
         } catch (IllegalArgumentException e) {
-            throw new InvalidKeySpecException("has a private key that is damaged, or does not name its curve", e);
+            throw new InvalidKeySpecException("the private key is corrupt or does not name its curve", e);
         }
     }
 }

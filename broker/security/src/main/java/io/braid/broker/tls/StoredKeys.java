@@ -23,36 +23,36 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * The key store and the trust store of one listener, read by Kafka's own class, so that each file that its brokers take is taken. What
- * is wrong becomes one line with the key at fault. Stateless; blocks.
+ * Loads the key store and trust store of one listener with Kafka's own class, so that every file that Kafka accepts is
+ * accepted. Each problem is reported in one line that names the configuration key. Stateless; blocks.
  */
 final class StoredKeys {
     private static final String PEM = "PEM";
 
-    /** What the settings of a key store begin with. */
+    /** The prefix of the key store settings. */
     private static final String KEYS = "ssl.key";
 
     private StoredKeys() {}
 
-    /** The private key of a listener with its chain, which fit together and are valid today. */
+    /** Loads the listener's private key and certificate chain, and verifies that they match and are currently valid. */
     static KeyStore keys(ListenerConfig config) throws IOException {
         boolean inline = !config.get(SslKeys.KEYSTORE_KEY).isEmpty();
         if (!inline && config.get(SslKeys.KEYSTORE_LOCATION).isEmpty()) {
-            throw problem(config, SslKeys.KEYSTORE_LOCATION, "is not set, and " + config.listener() + " needs a key");
+            throw problem(config, SslKeys.KEYSTORE_LOCATION, "is required, because " + config.listener() + " uses TLS");
         }
         ConfigKey<?> source = inline ? SslKeys.KEYSTORE_KEY : SslKeys.KEYSTORE_LOCATION;
         KeyStore store = read(config, source, SslKeys.KEYSTORE_PASSWORD, KEYS, DefaultSslEngineFactory::keystore);
         try {
             requireUsable(config, source, store);
         } catch (UnrecoverableKeyException e) {
-            throw problem(config, SslKeys.KEY_PASSWORD, "does not open the private key");
+            throw problem(config, SslKeys.KEY_PASSWORD, "does not decrypt the private key");
         } catch (GeneralSecurityException e) {
             throw problem(config, source, reason(e));
         }
         return store;
     }
 
-    /** Whom a listener trusts to sign for clients; empty for those that the JVM trusts. */
+    /** Loads the CA certificates for client authentication. Returns empty if the JVM's trust store applies. */
     static Optional<KeyStore> authorities(ListenerConfig config) throws IOException {
         boolean inline = !config.get(SslKeys.TRUSTSTORE_CERTIFICATES).isEmpty();
         if (!inline && config.get(SslKeys.TRUSTSTORE_LOCATION).isEmpty()) {
@@ -63,7 +63,7 @@ final class StoredKeys {
                 config, source, SslKeys.TRUSTSTORE_PASSWORD, "ssl.truststore", DefaultSslEngineFactory::truststore);
         try {
             if (store.size() == 0) {
-                throw problem(config, source, "has no certificates");
+                throw problem(config, source, "contains no certificates");
             }
         } catch (GeneralSecurityException e) {
             throw problem(config, source, reason(e));
@@ -71,7 +71,10 @@ final class StoredKeys {
         return Optional.of(store);
     }
 
-    /** What opens the private key in the store: its own password, else that of the store; none for PEM, which was opened before. */
+    /**
+     * Returns the password of the private key, which defaults to the store password. Returns null for PEM, whose key is
+     * already decrypted.
+     */
     static char[] keyPassword(ListenerConfig config) {
         if (isPem(config)) {
             return null;
@@ -85,7 +88,11 @@ final class StoredKeys {
         return config.get(SslKeys.KEYSTORE_TYPE).equals(PEM);
     }
 
-    /** @param prefix of the settings that matter: with the others, it would not be known which of them is wrong */
+    /**
+     * Loads one store.
+     *
+     * @param prefix selects the settings of this store, so that an error can be attributed to it
+     */
     private static KeyStore read(
             ListenerConfig config,
             ConfigKey<?> source,
@@ -97,7 +104,7 @@ final class StoredKeys {
             requireReadable(config, SslKeys.KEYSTORE_LOCATION, SslKeys.KEYSTORE_TYPE);
             if (!isPem(config) && config.get(password).isEmpty()) {
                 throw problem(
-                        config, password, "is not set, and " + config.get(SslKeys.KEYSTORE_LOCATION) + " needs one");
+                        config, password, "is required to open " + config.get(SslKeys.KEYSTORE_LOCATION));
             }
         } else if (source.equals(SslKeys.TRUSTSTORE_LOCATION)) {
             requireReadable(config, SslKeys.TRUSTSTORE_LOCATION, SslKeys.TRUSTSTORE_TYPE);
@@ -127,15 +134,18 @@ final class StoredKeys {
                 throw problem(
                         config,
                         ofStore ? password : SslKeys.KEY_PASSWORD,
-                        "does not open " + (ofStore ? config.get(locationOf(source)) : "the private key"));
+                        (ofStore ? "does not open " + config.get(locationOf(source)) : "does not decrypt the private key"));
             }
             throw problem(config, source, reason(e));
-        } catch (StackOverflowError e) { // in a regular expression of Kafka's parser
+        } catch (StackOverflowError e) { // Thrown by a regular expression in Kafka's parser.
             throw problem(config, source, "has too many header lines in a PEM block");
         }
     }
 
-    /** Puts the key and its chain into the settings themselves, the key as Kafka's class takes it on each JVM. */
+    /**
+     * Inlines the key and its chain into the settings, with the key in the format that Kafka's class accepts on every
+     * JVM.
+     */
     private static void openPem(ListenerConfig config, ConfigKey<?> source, Map<String, Object> settings)
             throws IOException {
         boolean inline = source.equals(SslKeys.KEYSTORE_KEY);
@@ -144,7 +154,7 @@ final class StoredKeys {
             PrivateKey key = PemKey.in(text).read(config.get(SslKeys.KEY_PASSWORD));
             if (key.getAlgorithm().equals("EdDSA")) {
                 throw problem(
-                        config, source, "has a key of " + key.getAlgorithm() + ", and clients need one of RSA or EC");
+                        config, source, "the key type is " + key.getAlgorithm() + ", but clients require RSA or EC");
             }
             settings.put(
                     SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
@@ -182,8 +192,8 @@ final class StoredKeys {
         }
         boolean pem = config.get(type).equals(PEM);
         String found = Certificates.typeOf(file);
-        if (!found.isEmpty() && pem != found.equals(PEM)) { // the JVM tells the others apart by itself
-            throw problem(config, type, "is not what " + file + " is: " + found);
+        if (!found.isEmpty() && pem != found.equals(PEM)) { // The JVM distinguishes JKS from PKCS12 itself.
+            throw problem(config, type, "does not match " + file + ", which is " + found);
         }
     }
 
@@ -200,11 +210,11 @@ final class StoredKeys {
             }
         }
         if (!found) {
-            throw problem(config, source, "has no private key");
+            throw problem(config, source, "contains no private key");
         }
     }
 
-    /** An IOException whose message is a whole problem already. */
+    /** An IOException whose message is already a complete problem description. */
     private static final class ConfigIOException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -221,7 +231,7 @@ final class StoredKeys {
         return type.isInstance(failure) || (failure.getCause() != null && causedBy(failure.getCause(), type));
     }
 
-    /** What the innermost exception says: the outer ones name the class that read, not what it found. */
+    /** Returns the message of the root cause, because the outer exceptions name only the class that failed. */
     static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {

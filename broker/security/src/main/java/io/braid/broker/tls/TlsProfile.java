@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols, List<String> suites) {
     private static final Logger LOG = LoggerFactory.getLogger(TlsProfile.class);
 
-    /** The value of ssl.provider that selects BoringSSL although clients send certificates. */
+    /** The value of ssl.provider that selects BoringSSL even if clients send certificates. */
     private static final String BORING_SSL = "BoringSSL";
 
     /** BoringSSL cannot disable any of these. */
@@ -41,7 +41,11 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
 
     private static final List<String> BORING_SSL_PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
-    /** @throws IOException with one line: the key, its value, and the cause */
+    /**
+     * Selects the profile of a listener.
+     *
+     * @throws IOException with a one-line message that names the key, its value and the cause
+     */
     static TlsProfile of(ListenerConfig config, KeyStore keys) throws IOException {
         try {
             SSLContext context = context(config);
@@ -53,11 +57,11 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
                     : usable(config, SslKeys.CIPHERS, engine.getSupportedCipherSuites());
             if (!protocols.contains("TLSv1.3") && TLS_1_3_SUITES.containsAll(suites)) {
                 throw StoredKeys.problem(
-                        config, SslKeys.CIPHERS, "has only suites of TLSv1.3, which " + SslKeys.PROTOCOLS + " omits");
+                        config, SslKeys.CIPHERS, "contains only TLSv1.3 suites, but " + SslKeys.PROTOCOLS + " omits TLSv1.3");
             }
             if (protocols.equals(List.of("TLSv1.3")) && Collections.disjoint(suites, TLS_1_3_SUITES)) {
                 throw StoredKeys.problem(
-                        config, SslKeys.CIPHERS, "has no suite of TLSv1.3, the only protocol in " + SslKeys.PROTOCOLS);
+                        config, SslKeys.CIPHERS, "contains no TLSv1.3 suite, but TLSv1.3 is the only protocol in " + SslKeys.PROTOCOLS);
             }
             Optional<String> obstacle = obstacle(config, keys, protocols, suites);
             if (obstacle.isEmpty()) {
@@ -84,13 +88,13 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
             return Optional.of(SslKeys.CIPHERS + " is set");
         }
         if (!config.get(SslKeys.CLIENT_AUTH).equals("none") && !asksForBoringSsl(config)) {
-            return Optional.of(SslKeys.CLIENT_AUTH + " is set, and BoringSSL rejects some key types of clients");
+            return Optional.of(SslKeys.CLIENT_AUTH + " is set, and BoringSSL rejects some client key types");
         }
         if (!BORING_SSL_PROTOCOLS.containsAll(protocols)) {
             return Optional.of(SslKeys.PROTOCOLS + " enables a protocol older than TLSv1.2");
         }
         if (protocols.contains("TLSv1.3") && !suites.containsAll(TLS_1_3_SUITES)) {
-            return Optional.of("the JVM disables a cipher suite of TLSv1.3");
+            return Optional.of("the JVM disables a TLSv1.3 cipher suite");
         }
         List<Certificate> own = new ArrayList<>();
         for (String alias : Collections.list(keys.aliases())) {

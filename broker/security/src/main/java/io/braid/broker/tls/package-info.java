@@ -1,8 +1,8 @@
 /**
- * Certificates: read, checked, and taken again when their files change.
+ * Loads and validates certificates, and reloads them when their files change.
  *
- * <p>Read {@link io.braid.broker.tls.ListenerTls} first for clients, {@link io.braid.broker.tls.ClusterTls} for other nodes.
- * Both say at the start of a node, in one line, what is wrong with a file. {@link io.braid.broker.tls.CertificateFiles} has the
- * only thread.
+ * <p>Start with {@link io.braid.broker.tls.ListenerTls} for client connections and
+ * {@link io.braid.broker.tls.ClusterTls} for connections between nodes. Both report an invalid file in one line when
+ * the node starts. {@link io.braid.broker.tls.CertificateFiles} owns the only thread.
  */
 package io.braid.broker.tls;

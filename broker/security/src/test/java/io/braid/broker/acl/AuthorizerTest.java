@@ -23,7 +23,7 @@ class AuthorizerTest {
             Principal.ANONYMOUS, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "");
 
     @Test
-    void fillsABitForEachOperationThatTheTypeKnowsAndTheCallerMayDo() {
+    void setsABitForEachAllowedOperationOfTheType() {
         Authorizer readOnly =
                 (caller, operation, type, name) -> operation == AclOperation.READ || operation == AclOperation.DESCRIBE;
 
@@ -35,8 +35,9 @@ class AuthorizerTest {
     }
 
     @Test
-    void allowsAllThatATypeKnows() {
-        // What Kafka without an authorizer answers for a topic: read, write, create, delete, alter, describe, configs.
+    void allowAllReturnsEveryOperationOfTheType() {
+        // Kafka without an authorizer returns these for a topic: read, write, create, delete, alter, describe,
+        // configs.
         assertThat(Authorizer.ALLOW_ALL.allowedOperations(CALLER, ResourceType.TOPIC, "a"))
                 .isEqualTo(0b0000_1101_1111_1000);
         assertThat(Authorizer.ALLOW_ALL.allowsOnCluster(CALLER, AclOperation.ALTER))
@@ -44,7 +45,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void aclsDecideButForSuperUsers() {
+    void aclsApplyExceptToSuperUsers() {
         Set<String> admins = Set.of("User:ANONYMOUS");
         Authorizer strict = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), false);
         Authorizer open = new AclAuthorizer(() -> Acls.EMPTY, Set.of(), true);
@@ -60,7 +61,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void aFileForKafkasBrokersTurnsAclsOn() throws ConfigException {
+    void kafkaConfigurationEnablesAcls() throws ConfigException {
         AccessConfig config = AccessConfig.of(NodeConfig.parse(Map.of(
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "super.users", "User:admin; User:CN=ops,O=Shop ;",

@@ -50,7 +50,7 @@ class AuditTest {
     }
 
     @Test
-    void theFirstRefusalIsALineAndTheOthersANumber() {
+    void firstDenialIsLoggedAndRepeatsAreCounted() {
         AuditedAuthorizer authorizer =
                 new AuditedAuthorizer((caller, operation, type, name) -> operation == AclOperation.READ);
         for (int i = 0; i < 5; i++) {
@@ -70,7 +70,7 @@ class AuditTest {
     }
 
     @Test
-    void whoTriesManyNamesDoesNotFillTheLog() {
+    void manyDistinctDenialsDoNotFloodTheLog() {
         AuditedAuthorizer authorizer = new AuditedAuthorizer((caller, operation, type, name) -> false);
         for (int i = 0; i < 100_000; i++) {
             authorizer.allowsOnTopic(CALLER, AclOperation.READ, "guess-" + i);
@@ -82,7 +82,7 @@ class AuditTest {
     }
 
     @Test
-    void aChangeIsWrittenDownWithItsResultAndWithoutValues() {
+    void changeIsLoggedWithItsResultAndWithoutValues() {
         AlterableConfigCollection configs = new AlterableConfigCollection();
         configs.add(new AlterableConfig().setName("ssl.keystore.password").setValue("secret"));
         AlterConfigsResourceCollection resources = new AlterConfigsResourceCollection();

@@ -28,7 +28,7 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.jupiter.api.Test;
 
-/** Password checks and decoys against metadata that changes. */
+/** Tests password checks and decoy credentials while the metadata changes. */
 class CredentialsTest {
     private static final InetAddress ADDRESS = InetAddress.getLoopbackAddress();
 

@@ -21,7 +21,7 @@ class FailedLoginsTest {
     }
 
     @Test
-    void eachFailureMakesTheNextAnswerWaitLonger() {
+    void eachFailureIncreasesTheDelay() {
         assertThat(delayMs("a", true, 0)).isZero();
         assertThat(delayMs("a", false, 0)).isEqualTo(100);
         assertThat(delayMs("a", false, 100)).isEqualTo(200);
@@ -88,7 +88,7 @@ class FailedLoginsTest {
     }
 
     @Test
-    void othersAtTheAddressDoNotWait() {
+    void otherUsersAtTheAddressAreNotDelayed() {
         delayMs("a", false, 0);
 
         assertThat(delayMs("b", true, 0)).isZero();

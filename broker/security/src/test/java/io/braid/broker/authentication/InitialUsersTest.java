@@ -27,7 +27,7 @@ class InitialUsersTest {
     }
 
     @Test
-    void passwordsAndWhatIsStoredOfThemAreTaken() throws Exception {
+    void acceptsPasswordsAndStoredCredentials() throws Exception {
         String stored = ScramCredentialUtils.credentialToString(
                 new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential("secret", 8192));
 
@@ -60,7 +60,7 @@ class InitialUsersTest {
                 "alice=SCRAM-SHA-256=[iterations=2147483647,password=x] | the credential of alice must be [password=...]",
                 "alice=SCRAM-SHA-256=[iterations=7,password=x]  | the credential of alice must be [password=...]",
             })
-    void aFileThatCannotBeUsedIsNamedWithTheLine(String text, String problem) {
+    void invalidFileIsReportedWithTheUser(String text, String problem) {
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("sasl.initial.users.file=" + directory.resolve("users") + ": " + problem);
@@ -74,7 +74,7 @@ class InitialUsersTest {
     }
 
     @Test
-    void aFileThatIsNotThereIsNamed() {
+    void missingFileIsReported() {
         assertThatThrownBy(() -> InitialUsers.read("/no/such/file"))
                 .hasMessage("sasl.initial.users.file=/no/such/file: cannot read /no/such/file: no such file");
     }

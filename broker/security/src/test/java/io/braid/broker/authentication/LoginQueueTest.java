@@ -32,7 +32,7 @@ class LoginQueueTest {
     }
 
     @Test
-    void addressesTakeTurns() throws Exception {
+    void addressesAreServedRoundRobin() throws Exception {
         submit(1, 10, "a1");
         submit(1, 10, "a2");
         submit(1, 10, "a3");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates among nodes that nobody would take: with them a node would start, and reach no other. */
+/** Tests invalid node certificates, with which a node would start but could not connect to its peers. */
 class ClusterCertificatesTest {
     private static final String KEY = "cluster.tls.key.file";
     private static final String CERTIFICATE = "cluster.tls.certificate.file";
@@ -39,7 +39,7 @@ class ClusterCertificatesTest {
     }
 
     @Test
-    void eachFileIsNamedWithItsKeyAndWhatIsWrong() throws Exception {
+    void eachInvalidFileIsReportedWithItsKeyAndProblem() throws Exception {
         Identity old = stores.identity("old", Instant.now().minus(Duration.ofDays(20)));
         Path oldKey = write("old.key", old.keyPem());
         Path expired = write("old.pem", old.certificatePem());
@@ -63,7 +63,7 @@ class ClusterCertificatesTest {
         return Files.writeString(directory.resolve(name), text);
     }
 
-    /** "" when the files can be used. */
+    /** Returns the problem, or an empty string if the files are valid. */
     private static String problem(Path key, Path certificate, Path authority) throws ConfigException {
         NodeConfig config = NodeConfig.parse(
                 Map.of(KEY, key.toString(), CERTIFICATE, certificate.toString(), AUTHORITY, authority.toString()));

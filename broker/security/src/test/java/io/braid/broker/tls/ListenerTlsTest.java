@@ -41,7 +41,7 @@ class ListenerTlsTest {
 
     @ParameterizedTest
     @CsvSource({"PKCS12", "JKS"})
-    void takesStoresOfTheJvm(String type) throws Exception {
+    void acceptsJvmKeyStores(String type) throws Exception {
         Path store = stores.store("node", type);
 
         assertThat(problem(LOCATION, store, TYPE, type, PASSWORD, TestStores.PASSWORD))
@@ -49,7 +49,7 @@ class ListenerTlsTest {
     }
 
     @Test
-    void takesPemFromAFileAndFromTheConfigurationItself() throws Exception {
+    void acceptsPemFromAFileAndInline() throws Exception {
         Identity identity = stores.identity("node");
         Path file = TestStores.pem(directory.resolve("node.pem"), identity);
 
@@ -64,10 +64,13 @@ class ListenerTlsTest {
                 .isEmpty();
     }
 
-    /** As {@code openssl genrsa -traditional}, {@code openssl req}, {@code openssl ecparam -genkey} and {@code openssl pkcs8 -topk8} write them. */
+    /**
+     * The keys come from {@code openssl genrsa -traditional}, {@code openssl req}, {@code openssl ecparam -genkey} and
+     * {@code openssl pkcs8 -topk8}.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"rsa-pkcs1", "ec-sec1", "rsa-encrypted", "rsa-encrypted-old", "ec-encrypted-des3"})
-    void takesThePrivateKeysOfTheUsualTools(String name) throws Exception {
+    void acceptsPrivateKeysFromCommonTools(String name) throws Exception {
         Path file = directory.resolve(name + ".pem");
         try (InputStream made = getClass().getResourceAsStream(name + ".pem")) {
             Files.copy(made, file);
@@ -83,13 +86,13 @@ class ListenerTlsTest {
     }
 
     @Test
-    void aKeyForOneListenerIsStrongerThanThatForAll() throws Exception {
+    void perListenerKeyTakesPrecedence() throws Exception {
         assertThat(problem(LOCATION, "/nowhere", TYPE, "PEM", "listener.name.tls." + LOCATION, stores.pem("node")))
                 .isEmpty();
     }
 
     @Test
-    void whatCannotBeUsedIsSaidInOneLineWithKeyValueAndCause() throws Exception {
+    void invalidSettingIsReportedInOneLineWithKeyValueAndCause() throws Exception {
         Path good = stores.pem("good");
         Path store = stores.store("store", "PKCS12");
         Path ownPassword = stores.store("own", "JKS", "another");
@@ -132,7 +135,7 @@ class ListenerTlsTest {
                 .startsWith("ssl.cipher.suites=TLS_NONE_AT_ALL: cannot be used: ");
         assertThat(problem(LOCATION, good, TYPE, "PEM", "ssl.provider", "Nobody"))
                 .startsWith("ssl.provider=Nobody: must be BoringSSL or a provider of this JVM: [");
-        if (!System.getProperty("user.name").equals("root")) { // who may read everything
+        if (!System.getProperty("user.name").equals("root")) { // Root can read any file.
             Files.setPosixFilePermissions(good, PosixFilePermissions.fromString("---------"));
             assertThat(problem(LOCATION, good, TYPE, "PEM")).isEqualTo(LOCATION + "=" + good + ": permission denied");
         }
@@ -146,7 +149,7 @@ class ListenerTlsTest {
                 "SASL_PLAINTEXT://h:1,OTHER://h:2 | X:PLAINTEXT | listener.security.protocol.map=X:PLAINTEXT: does not say what OTHER://h:2 speaks",
                 "TLS://h:1 | TLS:TLS | listener.security.protocol.map=TLS:TLS: must be a list of NAME:PROTOCOL",
             })
-    void aListenerWithoutAProtocolIsRefused(String listeners, String protocols, String problem) {
+    void listenerWithoutAProtocolIsRejected(String listeners, String protocols, String problem) {
         assertThatThrownBy(() ->
                         NodeConfig.parse(Map.of("listeners", listeners, "listener.security.protocol.map", protocols)))
                 .isInstanceOf(ConfigException.class)
@@ -154,7 +157,7 @@ class ListenerTlsTest {
     }
 
     @Test
-    void anUnknownMechanismIsRefused() {
+    void unknownMechanismIsRejected() {
         assertThatThrownBy(() -> NodeConfig.parse(
                         Map.of("listeners", "SASL_SSL://h:1", "sasl.enabled.mechanisms", "PLAIN,NTLM")))
                 .isInstanceOf(ConfigException.class)
@@ -162,7 +165,7 @@ class ListenerTlsTest {
                         + " OAUTHBEARER, GSSAPI");
     }
 
-    /** What is said of the listener TLS with these settings; "" when it can be used. */
+    /** Returns the problem of the listener TLS with these settings, or an empty string if they are valid. */
     private static String problem(Object... settings) throws ConfigException {
         Map<String, String> texts =
                 new HashMap<>(Map.of("listeners", "TLS://127.0.0.1:0", "listener.security.protocol.map", "TLS:SSL"));

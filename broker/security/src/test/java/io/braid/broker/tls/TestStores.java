@@ -16,7 +16,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Files with certificates for loopback, of an authority of their own. */
+/** Creates certificate files for the loopback address, signed by a dedicated CA. */
 public final class TestStores {
     public static final String PASSWORD = "store-password";
     private static final Duration DAY = Duration.ofDays(1);
@@ -30,23 +30,26 @@ public final class TestStores {
                 CertificateAuthority.create("test authority", Instant.now().minus(DAY), DAY.multipliedBy(30));
     }
 
-    /** The authority's certificate, PEM. */
+    /** Returns a PEM file with the CA certificate. */
     public Path authority() throws Exception {
         return Files.writeString(
                 directory.resolve("authority.pem"), authority.identity().certificatePem());
     }
 
-    /** Valid today. */
+    /** Returns an identity that is currently valid. */
     public Identity identity(String name) throws Exception {
         return identity(name, Instant.now().minus(DAY));
     }
 
-    /** Valid for ten days from then on. */
+    /** Returns an identity that is valid for ten days from the given time. */
     public Identity identity(String name, Instant from) throws Exception {
         return authority.issue(name, List.of("127.0.0.1", "localhost", "::1"), from, DAY.multipliedBy(10));
     }
 
-    /** Valid today, with a key of a type such as RSA, RSASSA-PSS or Ed25519, or on a curve such as secp521r1. */
+    /**
+     * Returns a currently valid identity with a key type such as RSA, RSASSA-PSS or Ed25519, or a curve such as
+     * secp521r1.
+     */
     public Identity identityWithKey(String name, String type) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(type.startsWith("secp") ? "EC" : type);
         if (type.startsWith("secp")) {
@@ -63,9 +66,9 @@ public final class TestStores {
     }
 
     /**
-     * TLS for a client that trusts an authority.
+     * Returns a client context that trusts a CA.
      *
-     * @param authority its certificate, PEM
+     * @param authority the PEM file with the CA certificate
      */
     public static SSLContext trusting(Path authority) throws Exception {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -81,7 +84,7 @@ public final class TestStores {
         return context;
     }
 
-    /** Key and certificate in one file. */
+    /** Returns a PEM file with a key and its certificate. */
     public Path pem(String name) throws Exception {
         return pem(directory.resolve(name + ".pem"), identity(name));
     }
@@ -91,7 +94,7 @@ public final class TestStores {
     }
 
     /**
-     * A key store of the JVM.
+     * Returns a JVM key store file.
      *
      * @param type PKCS12 or JKS
      */

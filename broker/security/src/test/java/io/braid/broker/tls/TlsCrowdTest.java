@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Very many clients that connect to one event loop at once, by TLS. */
+/** Tests many clients that open TLS connections to one event loop at the same time. */
 @Timeout(180)
 class TlsCrowdTest {
     private static final int CROWD = 400;
@@ -41,7 +41,7 @@ class TlsCrowdTest {
 
     private final EventLoopGroup serving = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoopGroup connecting = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    /** Of who is connected already: the crowd's loop is busy with the crowd. */
+    /** The event loop of the established connections, because the other client loop is busy with handshakes. */
     private final EventLoopGroup connected = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     @AfterEach
@@ -52,7 +52,7 @@ class TlsCrowdTest {
     }
 
     @Test
-    void allComeThroughAndWhoIsConnectedGoesOn() throws Exception {
+    void allHandshakesSucceedWhileExistingConnectionsAreServed() throws Exception {
         TestStores stores = new TestStores(directory);
         Path identity = stores.pem("node");
         SslContext ofServer = SslContextBuilder.forServer(identity.toFile(), identity.toFile())
@@ -83,7 +83,7 @@ class TlsCrowdTest {
             int least = Integer.MAX_VALUE;
             int most = 0;
             for (CompletableFuture<Integer> one : crowd) {
-                int answered = one.get(); // none has failed
+                int answered = one.get(); // No request has failed.
                 least = Math.min(least, answered);
                 most = Math.max(most, answered);
             }
@@ -97,7 +97,7 @@ class TlsCrowdTest {
         return ProtocolClient.connect("127.0.0.1", port, ReplicationApis.CATALOG, loop, options);
     }
 
-    /** Asks again whenever it is answered. */
+    /** Sends another request after each response. */
     private static void goOn(ProtocolClient client, AtomicInteger answers) {
         var unused = client.send(
                         ReplicationApis.HIGH_WATERMARKS,

@@ -6,10 +6,10 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The answers that a shard owes: to requests that came in this poll, and to those that wait until the log is
- * committed, or as safe as the {@code flush} setting wants, up to an LSN. Each task that is added is done exactly once.
+ * The pending responses of a shard: requests that arrived in this poll, and requests that wait for an LSN to be
+ * committed or to be as durable as the {@code flush} setting requires. Each task completes exactly once.
  *
- * <p>Owned by the shard thread, on which the answers are given.
+ * <p>Owned by the shard thread, which also completes the tasks.
  */
 final class Acknowledgements {
     private final ShardReplica replica;
@@ -21,17 +21,17 @@ final class Acknowledgements {
         this.replica = replica;
     }
 
-    /** The task's batches are to be appended. */
+    /** Queues a task for appending. */
     void add(AppendTask task) {
         pending.add(task);
     }
 
-    /** The tasks whose batches are to be appended, in order. */
+    /** Returns the queued tasks in order. */
     List<AppendTask> pending() {
         return pending;
     }
 
-    /** The batches of all tasks are appended or have an error: answers the tasks, or lets them wait. */
+    /** Completes or parks the queued tasks, after all their batches have been appended or have failed. */
     void onAppended() {
         for (int i = 0; i < pending.size(); i++) {
             answerOrPark(pending.get(i));
@@ -50,7 +50,9 @@ final class Acknowledgements {
         }
     }
 
-    /** Tells {@code ack} once the entries below the LSN are committed, at once if they are; it waits for as long as it takes. */
+    /**
+     * Notifies {@code ack} once the entries below the LSN are committed, which may be immediately. There is no timeout.
+     */
     void whenCommitted(long lsn, WaitingAcks.Ack ack) {
         if (lsn <= replica.commitLsn()) {
             ack.reached();
@@ -59,24 +61,24 @@ final class Acknowledgements {
         }
     }
 
-    /** Answers whoever waited for what is committed or forced by now. */
+    /** Completes the tasks whose LSNs are now committed or flushed. */
     void advance() {
         forCommit.reached(replica.commitLsn());
         forDisk.reached(replica.ownLsn());
     }
 
-    /** Gives up on those whose time is over. */
+    /** Fails the tasks whose deadlines have passed. */
     void expire(long nowMs) {
         forCommit.expire(nowMs);
         forDisk.expire(nowMs);
     }
 
-    /** Answers the tasks that wait for a commit with the error: it may come, but nobody knows when. */
+    /** Fails the tasks that wait for a commit. Their batches may still be committed later. */
     void giveUpOnCommits(Errors error) {
         forCommit.giveUp(error);
     }
 
-    /** Fails all: whether what was appended will be committed is for another leader to say. */
+    /** Fails all tasks. The next leader determines whether their appended batches are committed. */
     void fail(Errors error) {
         List<AppendTask> all = List.copyOf(pending);
         pending.clear();
@@ -88,7 +90,7 @@ final class Acknowledgements {
         forDisk.fail(error);
     }
 
-    /** A request's batches. */
+    /** Completes the batches of one request. */
     private final class TaskAck implements WaitingAcks.Ack {
         private final AppendTask task;
 

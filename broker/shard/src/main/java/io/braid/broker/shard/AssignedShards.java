@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the cluster image says of this broker's shards, brought to where their logs are: it has logs opened, gives roles to hosts, drops
- * shards that have left, and puts copies in the place of logs.
+ * Applies the metadata image to this broker's shards: opens logs, assigns roles to hosts, drops shards that have moved
+ * away, and replaces logs with snapshots.
  *
- * <p>Images are applied by one thread at a time; a log may be replaced by another thread meanwhile. What is asked may be asked by
- * any thread.
+ * <p>One thread at a time applies images, while another thread may replace a log. Any thread may call the query
+ * methods.
  */
 final class AssignedShards {
     private static final Logger LOG = LoggerFactory.getLogger(AssignedShards.class);
@@ -26,10 +26,10 @@ final class AssignedShards {
     private final OpenShards shards;
     private final Following following;
     private final OfflineShards offline;
-    private final Object opening = new Object(); // held while a log is replaced, or opened for an image
-    // Shard id -> leader epoch under which the host takes writes; absent when it does not.
+    private final Object opening = new Object(); // Held while a log is replaced, or opened for an image.
+    /** The leader epoch in which each shard accepts writes; absent if it does not. */
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
-    /** What the last image said of the shards that this broker has to do with. */
+    /** The latest assignments of the shards that involve this broker. */
     private final Map<Integer, ShardAssignment> assignments = new ConcurrentHashMap<>();
 
     AssignedShards(
@@ -41,25 +41,28 @@ final class AssignedShards {
         this.offline = offline;
     }
 
-    /** Empty while no image has named this broker as the shard's leader or a replica. Any thread. */
+    /**
+     * Returns the shard's assignment, or empty if no image has named this broker as its leader or a replica. Any
+     * thread.
+     */
     Optional<ShardAssignment> assignment(int shardId) {
         return Optional.ofNullable(assignments.get(shardId));
     }
 
-    /** True when this broker takes writes for the shard in that leader epoch. Any thread. */
+    /** Returns whether this broker accepts writes for the shard in that leader epoch. Any thread. */
     boolean acceptsWrites(int shardId, int leaderEpoch) {
         Integer epoch = leading.get(shardId);
         return epoch != null && epoch == leaderEpoch;
     }
 
-    /** Takes no more writes: the broker ends. */
+    /** Stops accepting writes because the broker is shutting down. */
     void stopWrites() {
         leading.clear();
     }
 
     // ---- images
 
-    /** Follows a new cluster image. One caller at a time; opening a log may block it. */
+    /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
     void apply(ClusterImage image) {
         for (ShardImage shard : image.shards()) {
             boolean mine = shard.replicas().contains(brokerId) || shard.leader() == brokerId;
@@ -76,7 +79,7 @@ final class AssignedShards {
         }
     }
 
-    /** The shard has left this broker, perhaps while it was away: what is here of it is of no use to anybody. */
+    /** Deletes the local data of a shard that has moved away, possibly while this broker was down. */
     private void drop(ShardImage shard) {
         int id = shard.id();
         synchronized (opening) {
@@ -87,7 +90,7 @@ final class AssignedShards {
                 directories.drop(id);
                 LOG.info("event=shard_dropped shard={} replicas={} version={}", id, shard.replicas(), shard.version());
             } catch (IOException | RuntimeException e) {
-                // Nobody reads what is left; the next start tries again.
+                // The remaining files are unused, and the next start retries the deletion.
                 LOG.warn("event=shard_drop_failed shard={}", id, e);
             }
         }
@@ -112,7 +115,7 @@ final class AssignedShards {
             return;
         } catch (IOException e) {
             LOG.error("event=shard_open_failed shard={}", id, e);
-            assignments.remove(id); // the next image tries again
+            assignments.remove(id); // The next image retries.
             return;
         }
         host.thread().submitSurely(nowMs -> {
@@ -127,7 +130,7 @@ final class AssignedShards {
         following.tell(before, now);
     }
 
-    /** Shard thread. */
+    /** Runs on the shard thread. */
     private void assignHost(ShardHost host, ShardAssignment now, long nowMs) {
         host.assign(now, nowMs);
         if (host.leaderEpoch() == now.leaderEpoch()) {
@@ -135,14 +138,14 @@ final class AssignedShards {
         }
     }
 
-    // ---- copies of logs
+    // ---- snapshots
 
     /** See {@link ShardReplication#finishInstall}. */
     void replaceLog(int shardId, SnapshotInstall install) throws IOException {
         synchronized (opening) {
             ShardAssignment wanted = assignments.get(shardId);
             if (wanted == null || wanted.replica(brokerId).isEmpty()) {
-                throw new IOException("shard " + shardId + " has left this broker");
+                throw new IOException("shard " + shardId + " is no longer assigned to this broker");
             }
             leading.remove(shardId);
             shards.retire(shardId);

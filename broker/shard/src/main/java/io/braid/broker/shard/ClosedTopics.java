@@ -15,23 +15,24 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Topics that are about to be deleted because nothing is in them: the shard's leader takes no writes for them until that is decided, by the
- * leader of another shard perhaps. Once that one has lost its epoch, or this shard's leader has, nothing is decided any more.
+ * The empty topics that are about to be deleted. The shard's leader rejects writes for them until the owner of the
+ * deletion, which may lead another shard, has decided. The attempt ends when the owner or this shard's leader loses its
+ * epoch.
  *
  * <p>Owned by the shard thread.
  */
 final class ClosedTopics {
-    /** What {@link #ends} gives when there are records. */
+    /** The result of {@link #ends} for a topic that has records. */
     static final long NOT_EMPTY = -1;
 
-    /** No request arrives so late after the next one. */
+    /** An upper bound on how long a request can be delayed past a later one. */
     private static final long LONGEST_DELAY_MS = 300_000;
 
     private final Participation.Host host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final Map<Uuid, Closed> closed = new HashMap<>();
-    /** Attempts that were given up, perhaps before they came here. */
+    /** Abandoned attempts, whose close requests may still arrive. */
     private final Map<Uuid, GivenUp> givenUp = new HashMap<>();
 
     ClosedTopics(Participation.Host host, ShardStore log, ShardReplica replica) {
@@ -40,14 +41,18 @@ final class ClosedTopics {
         this.replica = replica;
     }
 
-    /** @param leaderEpoch of this shard */
+    /**
+     * A closed topic.
+     *
+     * @param leaderEpoch the leader epoch of this shard
+     */
     private record Closed(Decider decider, int leaderEpoch) {}
 
     private record GivenUp(Decider decider, long atMs) {}
 
     /**
-     * The offsets at which the topic's partitions here end, all together; {@link #NOT_EMPTY} when one of them has records, if only such as no
-     * consumer sees. While it stays the same nothing was written.
+     * Returns the sum of the end offsets of the topic's partitions in this shard, or {@link #NOT_EMPTY} if any of them
+     * has records, even ones that consumers cannot see. An unchanged sum means that nothing was written.
      */
     static long ends(PartitionTable partitions, Uuid topic) {
         long[] ends = new long[1];
@@ -59,11 +64,11 @@ final class ClosedTopics {
     }
 
     /**
-     * Takes no more writes for a topic if it is empty.
+     * Stops accepting writes for a topic if it is empty.
      *
-     * @param due whether it has been so for long enough, given its {@link #ends}
-     * @param image the newest
-     * @return the epoch in which this broker leads the shard and the topic is closed; -1 if it is not
+     * @param due tests, given the topic's {@link #ends}, whether it has been empty for long enough
+     * @param image supplies the latest metadata image
+     * @return the leader epoch in which this broker closed the topic, or -1 if it did not
      */
     int close(Uuid topic, Decider decider, LongPredicate due, Supplier<ClusterImage> image, long nowMs) {
         host.appendPending(nowMs);
@@ -86,7 +91,9 @@ final class ClosedTopics {
         return leaderEpoch;
     }
 
-    /** The decider has found that the topic stays; what it asked before may come after this. */
+    /**
+     * Reopens a topic that the owner has decided to keep. The owner's close request may still arrive after this call.
+     */
     void open(Uuid topic, Decider decider, long nowMs) {
         Closed now = closed.get(topic);
         if (now != null && decider.isNotBefore(now.decider())) {
@@ -97,7 +104,7 @@ final class ClosedTopics {
         }
     }
 
-    /** Forgets topics that are gone, and opens those about which nothing can be decided any more. */
+    /** Forgets deleted topics, and reopens topics whose deletion attempt has ended. */
     void sweep(ClusterImage image, long nowMs) {
         closed.entrySet()
                 .removeIf(each -> image.topic(each.getKey()).isEmpty()
@@ -106,12 +113,12 @@ final class ClosedTopics {
         givenUp.values().removeIf(each -> nowMs - each.atMs() > LONGEST_DELAY_MS);
     }
 
-    /** Whether there is nothing to sweep. */
+    /** Returns whether there is nothing to sweep. */
     boolean isEmpty() {
         return closed.isEmpty() && givenUp.isEmpty();
     }
 
-    /** Adds the batches that may be appended to {@code welcome}; the others are to be sent again. */
+    /** Adds the batches that may be appended to {@code welcome}, and rejects the others with a retriable error. */
     void admit(List<PartitionAppend> appends, List<PartitionAppend> welcome) {
         if (closed.isEmpty()) {
             welcome.addAll(appends);
@@ -122,7 +129,7 @@ final class ClosedTopics {
                 replica.refuse(
                         append,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "the topic has been empty for long and is being deleted");
+                        "the topic has exceeded its empty retention time and is being deleted");
             } else {
                 welcome.add(append);
             }

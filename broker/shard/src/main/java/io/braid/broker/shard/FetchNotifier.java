@@ -10,32 +10,33 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Notifies waiting fetches when their partitions have new committed records, or when something else changed that makes them look
- * again. A row number identifies a partition only until the partition is removed or the log is truncated, so interests are dropped then.
+ * Notifies waiting fetches when their partitions have new committed records, or when another change requires them to
+ * check again. A row number identifies a partition only until the partition is removed or the log is truncated, so
+ * interests are dropped then.
  *
  * <p>Owned by the shard thread. A batch that no fetch waits for costs one map lookup.
  */
 final class FetchNotifier implements CommitListener {
     private final SharedLog log;
     private final FetchInterests interests = new FetchInterests();
-    /** Those who want to hear of everything, with the views that they read. */
+    /** The interests in all partitions, with the views that they read. */
     private final Map<FetchInterest, Uuid> ofAll = new HashMap<>();
 
     FetchNotifier(SharedLog log) {
         this.log = log;
     }
 
-    /** Notifies the fetcher about the partition from now on; {@code row} is -1 while it has no data. */
+    /** Registers a fetcher's interest in a partition; {@code row} is -1 while the partition has no data. */
     void add(Uuid topicId, int partition, int row, FetchInterest interest) {
         interests.add(topicId, partition, row, interest);
     }
 
-    /** Notifies the fetcher of all that is committed from now on, for the sake of a view. */
+    /** Registers the interest of a view's fetcher in everything that is committed. */
     void addForAll(Uuid viewId, FetchInterest interest) {
         ofAll.put(interest, viewId);
     }
 
-    /** Stops notifying the fetcher about the partition, or about all of them if it is one of a view. */
+    /** Removes a fetcher's interest in the partition, or in all partitions if it reads a view. */
     void remove(Uuid topicId, int partition, int row, FetchInterest interest) {
         if (ofAll.remove(interest) != null) {
             return;
@@ -43,7 +44,10 @@ final class FetchNotifier implements CommitListener {
         interests.remove(topicId, partition, row, interest);
     }
 
-    /** The topics are gone from the metadata; their data may go later, as only the leader ends it. */
+    /**
+     * Called when topics are deleted from the metadata. Their data may be removed later, because only the leader
+     * deletes it.
+     */
     void onTopicsDeleted(Set<Uuid> topics) {
         interests.topicsDeleted(topics, this::topicOf);
         ofAll.entrySet().removeIf(each -> {
@@ -55,7 +59,7 @@ final class FetchNotifier implements CommitListener {
         });
     }
 
-    /** Who leads the shard has changed, or its log is of no use: all look again. */
+    /** Wakes all fetchers because the leader has changed or the log is offline. */
     void onRoleChanged() {
         changed();
     }
@@ -65,7 +69,7 @@ final class FetchNotifier implements CommitListener {
         ofAll.keySet().forEach(FetchInterest::onChange);
     }
 
-    /** The log was truncated: all look again, and are forgotten, as rows may have other numbers. */
+    /** Wakes and forgets all fetchers, because truncation may renumber the rows. */
     void onTruncated() {
         changed();
         interests.clear();
@@ -77,7 +81,7 @@ final class FetchNotifier implements CommitListener {
             ofAll.keySet().forEach(interest -> interest.onData(bytes));
         }
         if (interests.has(partitionRow)) {
-            // The end of a transaction lets readers go on to what it held back, however small it is itself.
+            // A transaction marker is small, but it releases all the records that the transaction held back.
             int gained = log.transactions().isEnding(partitionRow) ? ENOUGH_BYTES : bytes;
             interests.data(topicOf(partitionRow), log.partitions().partition(partitionRow), partitionRow, gained);
         }

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Forces logs to disk, one at a time, away from the shard threads.
+ * Flushes logs to disk, one at a time, off the shard threads.
  *
- * <p>A shard asks once and is told when its log is durable; what was appended while a force ran is covered by the next
- * one, which makes a group commit.
+ * <p>A shard makes one request and is notified when its log is durable. The next fsync covers everything that was
+ * appended during the current one, which results in a group commit.
  */
 final class FlushThread implements Runnable {
-    private final LinkedBlockingQueue<Optional<ShardHost>> requests = new LinkedBlockingQueue<>(); // empty: the end
+    private final LinkedBlockingQueue<Optional<ShardHost>> requests = new LinkedBlockingQueue<>(); // An empty element stops the thread.
     private final Thread thread;
     private volatile boolean running = true;
 
@@ -24,12 +24,12 @@ final class FlushThread implements Runnable {
         thread.start();
     }
 
-    /** Asks for a force of the shard's log. Shard thread; a host has at most one request in here. */
+    /** Requests an fsync of the shard's log. Called on the shard thread; a host has at most one request queued. */
     void request(ShardHost host) {
         requests.add(Optional.of(host));
     }
 
-    /** Requests that wait; any thread. */
+    /** Returns the number of queued requests. Any thread. */
     int queueDepth() {
         return requests.size();
     }
@@ -45,7 +45,7 @@ final class FlushThread implements Runnable {
         }
     }
 
-    /** Ends after the force that runs, if any. Not by an interrupt: that would close the file that is forced. */
+    /** Stops after the current fsync, if any. An interrupt would close the file that is being flushed. */
     void stop() {
         running = false;
         requests.add(Optional.empty());

@@ -3,24 +3,27 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.FollowerPosition;
 
 /**
- * Told whom to follow. Called by the thread that applies images, in their order, unless a method says otherwise; must not block. What is submitted to
- * {@link Shards} or {@link ShardReplication} from within a call runs after the shard has taken the change in.
+ * Receives the leader to follow for each shard. Unless a method says otherwise, it is called in image order by the
+ * thread that applies images, and must not block. Work that a callback submits to {@link Shards} or
+ * {@link ShardReplication} runs after the shard has applied the change.
  */
 public interface FollowListener {
     /**
-     * This broker follows the shard's leader from now on, in place of whom it followed before. Also told when nothing
-     * changed but the leader epoch, or whether it is in sync.
+     * Starts following the shard's leader instead of the previous one. Also called if only the leader epoch or this
+     * broker's ISR membership has changed.
      *
-     * @param inSync whether this broker is in the in-sync set
+     * @param inSync whether this broker is in the ISR
      */
     void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync);
 
     /**
-     * More of the log has become as safe as the {@code flush} setting wants since the last position was given out, without an
-     * answer having been applied. Called on the shard thread; must not block.
+     * Reports that, since the last reported position, more of the log has become as durable as the {@code flush}
+     * setting requires, although no response was applied. Called on the shard thread; must not block.
      */
     default void acked(FollowerPosition position) {}
 
-    /** This broker follows nobody in this shard: it leads it, is no replica of it, or nobody leads it. */
+    /**
+     * Stops following the shard, because this broker leads it or is not a replica, or because the shard has no leader.
+     */
     void unfollow(int shardId);
 }

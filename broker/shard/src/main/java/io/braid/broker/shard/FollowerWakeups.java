@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides whether a follower's fetch has to wake the shard's thread: only if there are entries for the follower, or if its
- * acknowledgement may commit some. An entry is committed when the last follower has it, so most acknowledgements can wait until the
- * thread runs anyway.
+ * Decides whether a follower's fetch must wake the shard thread, which is the case only if there are entries for the
+ * follower or its acknowledgement may commit entries. An entry is committed when the last follower has it, so most
+ * acknowledgements can wait until the thread runs anyway.
  *
- * <p>The shard thread publishes its state at the end of each poll. Any other thread asks <em>after</em> it has put its message into the
- * thread's inbox. So either it sees the new state, or the thread finds the message.
+ * <p>The shard thread publishes its state at the end of each poll. Other threads check <em>after</em> they have put
+ * their message into the inbox, so either they see the new state or the shard thread finds the message.
  */
 final class FollowerWakeups {
     private static final State NOT_LEADING = new State(0, 0, new int[0]);
@@ -23,7 +23,7 @@ final class FollowerWakeups {
     private static final class State {
         final long nextLsn;
         final long commitLsn;
-        final int[] awaited; // everybody who must have an entry for it to be committed
+        final int[] awaited; // The replicas that must have an entry before it is committed.
 
         State(long nextLsn, long commitLsn, int[] awaited) {
             this.nextLsn = nextLsn;
@@ -44,12 +44,12 @@ final class FollowerWakeups {
         }
     }
 
-    /** This broker does not lead: nothing can wait. Shard thread. */
+    /** Records that this broker does not lead, so every fetch is urgent. Shard thread. */
     void stopLeading() {
         state = NOT_LEADING;
     }
 
-    /** Whether the thread must see to a fetch, or an acknowledgement, that is in its inbox. */
+    /** Returns whether the thread must wake up for a fetch or acknowledgement in its inbox. */
     boolean isUrgent(ReplicaFetch fetch) {
         acked.merge(fetch.brokerId(), fetch.ackLsn(), Math::max);
         State now = state;

@@ -4,8 +4,8 @@ import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ShardAssignment;
 
 /**
- * Tells the shell of replication whom this broker follows in each shard, as the images change that. Calls of {@link #tell} come in the
- * order of the images, from one thread at a time; {@link #acked} from shard threads.
+ * Notifies the replication layer when a metadata image changes the leader that this broker follows for a shard.
+ * {@link #tell} is called in image order by one thread at a time, and {@link #acked} is called by shard threads.
  */
 final class Following {
     private final int brokerId;
@@ -19,15 +19,15 @@ final class Following {
         listener = newListener;
     }
 
-    /** More of a log has become as safe as the {@code flush} setting wants. */
+    /** Reports that more of a log is as durable as the {@code flush} setting requires. */
     void acked(FollowerPosition position) {
         listener.acked(position);
     }
 
     /**
-     * Tells of a shard whose assignment has changed, if that concerns whom it follows.
+     * Notifies the listener of an assignment change, if it affects following.
      *
-     * @param before null if this broker had nothing to do with it
+     * @param before the previous assignment, or null if the shard did not involve this broker
      */
     void tell(ShardAssignment before, ShardAssignment now) {
         boolean followed = before != null && before.followedBy(brokerId);
@@ -46,7 +46,7 @@ final class Following {
         }
     }
 
-    /** For a broker that has no followers' shell. */
+    /** The listener of a broker without a replication layer. */
     private static final class NobodyFollows implements FollowListener {
         @Override
         public void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync) {}

@@ -4,8 +4,8 @@ import io.braid.log.SharedLog;
 import io.braid.log.config.FlushMode;
 
 /**
- * Has a shard's log forced where the {@code flush} setting wants it: one request at the flush thread at a time, and another one when
- * that is done if more was appended meanwhile. Does nothing in another mode. Owned by the shard thread.
+ * Requests fsyncs of a shard's log with {@code flush=group}, and does nothing in other modes. One request is in flight
+ * at a time, and another follows if more was appended meanwhile. Owned by the shard thread.
  */
 final class GroupFlush {
     private final ShardHost host;
@@ -22,7 +22,7 @@ final class GroupFlush {
         this.thread = thread;
     }
 
-    /** Something was appended. */
+    /** Requests an fsync after an append. */
     void request() {
         if (mode == FlushMode.GROUP && !requested && !host.offline()) {
             requested = true;
@@ -30,14 +30,14 @@ final class GroupFlush {
         }
     }
 
-    /** Something may have been appended. */
+    /** Requests an fsync if the log has unflushed entries. */
     void requestIfBehind() {
         if (mode == FlushMode.GROUP && log.nextLsn() > log.flushedLsn()) {
             request();
         }
     }
 
-    /** The log is durable below {@code lsn}. */
+    /** Called when the log is durable below {@code lsn}. */
     void onForced(long lsn) {
         requested = false;
         if (!host.offline() && log.nextLsn() > lsn) {

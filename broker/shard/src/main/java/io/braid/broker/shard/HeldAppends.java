@@ -8,19 +8,21 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Holds appends back, in order, until it is clear who leads the shard.
+ * Holds appends, in order, until the leader of the shard is known.
  *
- * <p>Some arrive before this broker knows that it leads: brokers learn of an election some milliseconds apart, and a producer that the
- * former leader redirected is often faster. If it were refused again, it would back off, a Java client for 100 ms. So an in-sync follower
- * holds its appends until it leads, another broker is elected, or the news should have arrived. The leader of the previous epoch does not:
- * clients that still write to it have stale metadata, and are redirected at once.
+ * <p>Some appends arrive before this broker learns that it leads: brokers learn of an election a few milliseconds
+ * apart, and a producer that the former leader redirected is often faster. A second rejection would make the producer
+ * back off, for 100 ms in the Java client. An in-sync follower therefore holds appends until it becomes leader, another
+ * broker is elected, or the metadata update is overdue. The leader of the previous epoch does not hold them: clients
+ * that still write to it have stale metadata and are redirected immediately.
  *
- * <p>Others arrive at a leader that is about to hand the shard over: what it appended now would not be replicated in time, and be truncated.
+ * <p>Other appends arrive at a leader that is about to transfer the shard. They would not be replicated in time and
+ * would be truncated.
  *
  * <p>Owned by the shard thread.
  */
 final class HeldAppends {
-    /** As long as the pause of a Java client that is sent away. */
+    /** Matches the retry backoff of the Java client. */
     static final long MAX_WAIT_MS = 100;
 
     private record Held(AppendTask task, long untilMs) {}
@@ -34,17 +36,17 @@ final class HeldAppends {
         this.replica = replica;
     }
 
-    /** This broker led until now: in the present epoch nobody comes early. */
+    /** Records that this broker led the previous epoch, so appends in the current epoch are stale rather than early. */
     void onLeadLost() {
         followedEpoch = replica.leaderEpoch();
     }
 
-    /** A leader takes no appends until then. */
+    /** Makes the leader hold appends until the given time. */
     void quiet(long untilMs) {
         quietUntilMs = untilMs;
     }
 
-    /** Keeps the task if it has to wait; false when it is to be dealt with now. */
+    /** Holds the task if it must wait. Returns false if the caller must process it now. */
     boolean keep(AppendTask task, long nowMs) {
         if (replica.leads() ? isQuiet(nowMs) : isEarly()) {
             held.add(new Held(task, Math.min(task.deadlineMs(), nowMs + MAX_WAIT_MS)));
@@ -53,7 +55,7 @@ final class HeldAppends {
         return false;
     }
 
-    /** Also while some are held that came before: they go first. */
+    /** Also true while earlier appends are held, to preserve the order. */
     private boolean isQuiet(long nowMs) {
         return nowMs < quietUntilMs || !held.isEmpty();
     }
@@ -62,7 +64,7 @@ final class HeldAppends {
         return replica.electable() && replica.leaderEpoch() != followedEpoch;
     }
 
-    /** This broker leads and takes appends: what waited goes on, in the order in which it came. */
+    /** Releases the held appends in arrival order, once this broker leads and accepts appends. */
     void release(Consumer<AppendTask> stage) {
         quietUntilMs = 0;
         List<Held> all = new ArrayList<>(held);
@@ -70,13 +72,13 @@ final class HeldAppends {
         all.forEach(one -> stage.accept(one.task()));
     }
 
-    /** Sends all away. */
+    /** Rejects all held appends. */
     void refuse() {
         quietUntilMs = 0;
         refuseUntil(Long.MAX_VALUE);
     }
 
-    /** Time passes: who waited long enough goes on, or is sent away. */
+    /** Releases or rejects the appends that have waited long enough. */
     void tick(long nowMs, Consumer<AppendTask> stage) {
         if (!replica.leads()) {
             refuseUntil(nowMs);

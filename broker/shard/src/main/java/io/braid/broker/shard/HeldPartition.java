@@ -3,8 +3,8 @@ package io.braid.broker.shard;
 import io.braid.log.read.PartitionView;
 
 /**
- * A partition in which an open transaction keeps readers of committed ones from the end. Immutable.
+ * A partition in which an open transaction blocks read_committed consumers. Immutable.
  *
- * @param fromOffset where they have to stop
+ * @param fromOffset the offset at which those consumers must stop
  */
 public record HeldPartition(long topicIdMsb, long topicIdLsb, PartitionView records, long fromOffset) {}

@@ -19,12 +19,12 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes the changes of in-sync sets that this broker's shards want to the controllers in rounds: one command for all that there are,
- * and no other before that is answered. When a broker comes back, every shard it shares with this one wants a change at nearly the same time.
- * Thread-safe.
+ * Submits the ISR changes of this broker's shards to the controllers in rounds: one command carries all pending
+ * changes, and the next round starts only after its response. When a broker returns, every shard that it shares with
+ * this one proposes a change at nearly the same time. Thread-safe.
  */
 public final class InSyncChangeBatches implements InSyncProposer {
-    /** Some hundred kilobytes; what is left over goes with the next round. */
+    /** Limits a command to a few hundred kilobytes. The remaining changes go in the next round. */
     private static final int MOST_CHANGES = 5_000;
 
     private final Function<Command, CompletableFuture<CommandResult>> controllers;
@@ -36,11 +36,11 @@ public final class InSyncChangeBatches implements InSyncProposer {
     private record Wanted(AlterShard change, CompletableFuture<CommandResult> result) {}
 
     /**
-     * Rounds.
+     * Creates the batcher.
      *
      * @param controllers submits a command; must not block
-     * @param understood whether every controller can read a command for several shards
-     * @param soon runs a task after the moment that others are given to join a round
+     * @param understood whether all controllers support the command for multiple shards
+     * @param soon runs a task after a short delay that lets other changes join the round
      */
     public InSyncChangeBatches(
             Function<Command, CompletableFuture<CommandResult>> controllers,
@@ -87,7 +87,7 @@ public final class InSyncChangeBatches implements InSyncProposer {
         soon.execute(this::begin);
     }
 
-    /** Those that wait, but one of each shard only, and all of one incarnation of this broker. */
+    /** Takes the pending changes, at most one per shard and all from the same broker epoch. */
     private synchronized List<Wanted> next() {
         List<Wanted> round = new ArrayList<>();
         Set<Integer> shards = new HashSet<>();
@@ -130,12 +130,16 @@ public final class InSyncChangeBatches implements InSyncProposer {
         }
     }
 
-    /** @param result null when nobody knows what became of it */
+    /**
+     * Completes a change.
+     *
+     * @param result the result, or null if the outcome is unknown
+     */
     private static void complete(Wanted wanted, CommandResult result) {
         wanted.result()
                 .complete(
                         result != null
                                 ? result
-                                : CommandResult.failed(Errors.REQUEST_TIMED_OUT, "the controllers did not answer"));
+                                : CommandResult.failed(Errors.REQUEST_TIMED_OUT, "the controllers did not respond"));
     }
 }

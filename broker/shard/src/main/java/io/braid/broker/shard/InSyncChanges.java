@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the changes of a shard's in-sync set to the controllers, and their results back to who asked for them: the leader, or a replica
- * that leaves. Each of the two has at most one change on its way.
+ * Submits a shard's ISR changes to the controllers, and returns each result to its proposer: the leader, or a replica
+ * that withdraws. Each of the two has at most one change in flight.
  *
- * <p>Owned by the shard thread; results come from other threads and enter through it.
+ * <p>Owned by the shard thread; results arrive on other threads and are passed to it.
  */
 final class InSyncChanges {
     private static final Logger LOG = LoggerFactory.getLogger(InSyncChanges.class);
@@ -22,7 +22,11 @@ final class InSyncChanges {
     private final ShardThread thread;
     private final Runnable onLeaderResult;
 
-    /** @param onLeaderResult runs on the shard thread when the leader has its result: there may be something to commit */
+    /**
+     * Creates the component for one shard.
+     *
+     * @param onLeaderResult runs on the shard thread when the leader receives a result, which may allow a commit
+     */
     InSyncChanges(
             int shardId,
             ShardReplica replica,
@@ -38,12 +42,12 @@ final class InSyncChanges {
         this.onLeaderResult = onLeaderResult;
     }
 
-    /** Has this replica taken out of the in-sync set if that is due. */
+    /** Proposes to remove this replica from the ISR, if that is due. */
     void withdraw(long nowMs) {
         withdrawal.proposal(nowMs).ifPresent(this::leave);
     }
 
-    /** Makes the leader's proposal that is due, if any. */
+    /** Submits the leader's next proposal, if any. */
     void propose(long nowMs) {
         replica.proposal(nowMs).ifPresent(this::submit);
     }

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a replica that cannot be relied on leaves the in-sync set of its shard, and its leadership with it: because its log lost
- * entries that it had promised to keep, because its log can no longer be written, or because there is no room to write: whoever
- * stays in the set then holds up every write of the shard. It is asked for again until an image shows the replica outside of the
- * set.
+ * Removes an unreliable replica from the ISR of its shard, which also ends its leadership. A replica withdraws if its
+ * log lost entries that it had acknowledged, if its log can no longer be written, or if the disk is full, because it
+ * would otherwise block every write to the shard. The proposal is repeated until an image shows the replica outside the
+ * ISR.
  *
- * <p>A replica with lost entries does not lead before it was seen outside: whoever lets it in again knows what it has, be
- * it a leader that saw it catch up or an operator who asked for an unclean election. Where it is the last member it leaves
- * an empty set behind if it lost entries, so that nobody leads without being asked to. Pure; owned by the shard thread.
+ * <p>A replica that lost entries does not lead until it has been outside the ISR. It can then return only through a
+ * leader that saw it catch up, or through an unclean election that an operator requested. If it is the last member, it
+ * leaves the ISR empty, so that no replica leads without such a request. Pure; owned by the shard thread.
  */
 public final class InSyncWithdrawal {
     private static final long RETRY_MS = 1000;
@@ -28,13 +28,17 @@ public final class InSyncWithdrawal {
     private boolean inFlight;
     private long notBeforeMs = Long.MIN_VALUE;
 
-    /** @param lostEntries whether the log was opened without entries that it had promised to keep */
+    /**
+     * Creates the state of one replica.
+     *
+     * @param lostEntries whether the log was opened without entries that it had acknowledged
+     */
     public InSyncWithdrawal(int brokerId, boolean lostEntries) {
         this.brokerId = brokerId;
         this.lostEntries = lostEntries;
     }
 
-    /** Follows a newer image; an older one changes nothing. */
+    /** Applies an assignment, unless it is older than the current one. */
     public void onImage(ShardAssignment assignment) {
         if (newest.isPresent() && assignment.version() < newest.get().version()) {
             return;
@@ -47,27 +51,27 @@ public final class InSyncWithdrawal {
         notBeforeMs = Long.MIN_VALUE;
     }
 
-    /** The log is of no use from now on. */
+    /** Records that the log is permanently unusable. */
     public void onFailed() {
         failed = true;
     }
 
-    /** Entries were refused for want of space. */
+    /** Records that entries were rejected because the disk is full. */
     public void onFull() {
         full = true;
     }
 
-    /** Entries were appended. */
+    /** Records that entries were appended. */
     public void onAppended() {
         full = false;
     }
 
-    /** Whether this replica must not lead, whatever the newest image says. */
+    /** Returns whether this replica must not lead, regardless of the latest image. */
     public boolean refusesToLead() {
         return lostEntries;
     }
 
-    /** The command that is due, if any: the in-sync set without this replica. */
+    /** Returns the command that removes this replica from the ISR, if one is due. */
     public Optional<Command.AlterShard> proposal(long nowMs) {
         if (inFlight || nowMs < notBeforeMs || newest.isEmpty() || !(lostEntries || failed || full)) {
             return Optional.empty();
@@ -96,7 +100,7 @@ public final class InSyncWithdrawal {
                         .toList()));
     }
 
-    /** A proposal was answered, or nobody knows what became of it: the next image tells, or it is made again. */
+    /** Records that a proposal completed or timed out. It is retried unless the next image shows the removal. */
     public void onResult(long nowMs) {
         inFlight = false;
         notBeforeMs = nowMs + RETRY_MS;

@@ -3,8 +3,8 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.ShardReplica;
 
 /**
- * Whether the leader of a shard is cut off from its cluster: neither controllers nor followers answer, and another broker may lead by
- * now. It lasts until something is committed again. Owned by the shard thread.
+ * Detects that the leader of a shard is isolated: neither controllers nor followers respond, and another broker may
+ * already lead. The isolation ends with the next commit. Owned by the shard thread.
  */
 final class LeaderIsolation {
     private final ShardReplica replica;
@@ -16,8 +16,8 @@ final class LeaderIsolation {
     }
 
     /**
-     * The controllers are out of reach; to be called now and then while that lasts. The followers are so too if nothing of what there was at
-     * the last call was committed since.
+     * Checks for isolation. Called periodically while the controllers are unreachable. The followers are considered
+     * unreachable too if none of the entries that were pending at the last call has been committed.
      */
     boolean look() {
         long lsn = replica.commitLsn();
@@ -27,7 +27,7 @@ final class LeaderIsolation {
         return found;
     }
 
-    /** Whether it was found to be cut off, and nothing was committed since. */
+    /** Returns whether the leader was found to be isolated and has committed nothing since. */
     boolean lasts() {
         found &= replica.leads() && replica.commitLsn() == commitLsn;
         return found;

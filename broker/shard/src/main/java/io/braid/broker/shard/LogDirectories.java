@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log directories of this broker and which shard lives in which. A shard stays where it was made; a new one goes to the
- * directory with the fewest. A directory that cannot be used takes its shards offline: they are not begun anew in another one
- * as long as it is configured. Thread-safe.
+ * The log directories of this broker and the directory of each shard. A shard stays in the directory where it was
+ * created, and a new shard goes to the directory with the fewest shards. An unusable directory takes its shards
+ * offline; they are not recreated in another directory as long as it is configured. Thread-safe.
  */
 public final class LogDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
@@ -34,17 +34,20 @@ public final class LogDirectories {
     private final Map<Path, Uuid> ids = new LinkedHashMap<>();
     private final Map<Uuid, LogDirectory> usable = new LinkedHashMap<>();
     private final ShardHomes homes; // guarded by itself
-    private final Set<Uuid> toldFailed = new HashSet<>(); // of the thread that polls
+    private final Set<Uuid> toldFailed = new HashSet<>(); // Owned by the polling thread.
 
-    /** All are usable, in the order of their paths. */
+    /** Creates an instance in which all directories are usable and are given in the order of their paths. */
     public LogDirectories(List<Path> paths, List<LogDirectory> directories) throws IOException {
         this(paths, byPath(paths, directories));
     }
 
     /**
-     * @param paths as configured
-     * @param usable those of them that could be opened; at least one
-     * @throws IOException two directories hold the same shard, or nothing tells what lies in one that could not be opened
+     * Discovers the shards in the directories.
+     *
+     * @param paths the configured directories
+     * @param usable the directories that could be opened; at least one
+     * @throws IOException if two directories hold the same shard, or the shards of an unusable directory are
+     *     unknown
      */
     public LogDirectories(List<Path> paths, Map<Path, LogDirectory> usable) throws IOException {
         this.paths = List.copyOf(paths);
@@ -56,8 +59,7 @@ public final class LogDirectories {
                     directory == null ? homes.directoryAt(absolute(path)) : Optional.of(directory.directoryId());
             if (id.isEmpty() && homes.revision() == 0) {
                 throw new IOException(
-                        "log directory " + path
-                                + " cannot be used, and the others do not tell which shards are in it; take it out of log.dirs to give them up");
+                        "log directory " + path + " is unusable, and no other directory records which shards it holds; remove it from log.dirs" + " to abandon those shards");
             }
             id.ifPresent(known -> {
                 ids.put(path, known);
@@ -72,7 +74,7 @@ public final class LogDirectories {
         for (LogDirectory directory : this.usable.values()) {
             for (int shard : directory.shardsOnDisk()) {
                 if (found.putIfAbsent(shard, directory.directoryId()) != null) {
-                    throw new IOException("shard " + shard + " lies in two of log.dirs");
+                    throw new IOException("shard " + shard + " exists in more than one directory of log.dirs");
                 }
                 changed |= homes.put(shard, directory.directoryId());
             }
@@ -90,7 +92,7 @@ public final class LogDirectories {
         return map;
     }
 
-    /** The newest of the directories' notes that is whole. */
+    /** Returns the newest intact copy of the shard mapping in any directory. */
     private static ShardHomes read(Iterable<LogDirectory> directories) throws IOException {
         ShardHomes newest = new ShardHomes();
         for (LogDirectory directory : directories) {
@@ -117,7 +119,7 @@ public final class LogDirectories {
         }
     }
 
-    /** Those that can be opened. */
+    /** Returns the shards in usable directories. */
     List<Integer> shardsOnDisk() {
         synchronized (homes) {
             List<Integer> shards = new ArrayList<>();
@@ -133,18 +135,18 @@ public final class LogDirectories {
     /**
      * Opens and recovers a shard's log. May block.
      *
-     * @throws LogDirectoryOfflineException its directory could not be opened when the node started
+     * @throws LogDirectoryOfflineException if its directory could not be opened when the node started
      */
     SharedLog open(int shardId) throws IOException {
         return home(shardId).open(shardId);
     }
 
-    /** Begins or goes on to copy another replica's log of a shard. Blocks. */
+    /** Starts or resumes the installation of another replica's snapshot. Blocks. */
     SnapshotInstall install(int shardId, SnapshotManifest manifest) throws IOException {
         return home(shardId).install(shardId, manifest);
     }
 
-    /** Removes all that there is of a shard. Its log is closed. Blocks. */
+    /** Deletes all files of a shard, whose log must be closed. Blocks. */
     void drop(int shardId) throws IOException {
         home(shardId).drop(shardId);
         synchronized (homes) {
@@ -154,9 +156,9 @@ public final class LogDirectories {
     }
 
     /**
-     * Looks at the free space of every directory; for one background thread, about every second.
+     * Checks the free space of every directory. One background thread calls this about once per second.
      *
-     * @return the shards of directories that have failed since the last call
+     * @return the shards in directories that have failed since the last call
      */
     public List<Integer> pollSpace() {
         List<Integer> lost = new ArrayList<>();
@@ -177,17 +179,19 @@ public final class LogDirectories {
         return lost;
     }
 
-    /** Sets how logs are written from now on. */
+    /** Changes the configuration for subsequent writes. */
     public void reconfigure(UnaryOperator<LogConfig> change) {
         usable.values().forEach(directory -> directory.reconfigure(change));
     }
 
-    /** Sets how many logs of a directory may be rewritten at a time, and how many bytes a second may be read for it. */
+    /**
+     * Sets the number of logs per directory that may be rewritten concurrently, and the read rate limit for rewriting.
+     */
     public void limitRewriting(int logsAtOnce, long bytesPerSecond) {
         usable.values().forEach(directory -> directory.limitRewriting(logsAtOnce, bytesPerSecond));
     }
 
-    /** Has the first append of this process rehearsed in a directory that can be written to. Blocks; what goes wrong matters to nobody. */
+    /** Warms up the append path in a writable directory. Blocks; failures are ignored. */
     public void rehearseAppend() {
         for (LogDirectory directory : usable.values()) {
             if (directory.writable()) {
@@ -201,28 +205,28 @@ public final class LogDirectories {
         }
     }
 
-    /** Whether none can be used any more. */
+    /** Returns whether all directories have failed. */
     public boolean allFailed() {
         return usable.values().stream().allMatch(LogDirectory::failed);
     }
 
-    /** Whether a directory cannot be used. */
+    /** Returns whether a directory is unusable. */
     public boolean failed(Path path) {
         Uuid id = ids.get(path);
         return id == null || !usable.containsKey(id) || usable.get(id).failed();
     }
 
-    /** Of all configured directories as far as they are known, those that cannot be used too. */
+    /** Returns the known ids of all configured directories, including unusable ones. */
     public List<Uuid> directoryIds() {
         return List.copyOf(ids.values());
     }
 
-    /** As configured. */
+    /** Returns the configured paths. */
     public List<Path> paths() {
         return paths;
     }
 
-    /** Position, in {@link #paths}, of the directory in which a shard lies or will lie. */
+    /** Returns the index in {@link #paths} of the directory that stores or will store the shard. */
     public int indexOf(int shardId) {
         Uuid id = homeId(shardId);
         for (int i = 0; i < paths.size(); i++) {
@@ -243,7 +247,7 @@ public final class LogDirectories {
         return directory;
     }
 
-    /** The directory of a shard; it is given one if it has none. */
+    /** Returns the directory of a shard, and assigns one if it has none. */
     private Uuid homeId(int shardId) {
         synchronized (homes) {
             Optional<Uuid> known = homes.home(shardId);
@@ -263,7 +267,7 @@ public final class LogDirectories {
             try {
                 save();
             } catch (IOException e) {
-                LOG.warn("event=shard_homes_not_saved shard={}", shardId, e); // the directories themselves tell
+                LOG.warn("event=shard_homes_not_saved shard={}", shardId, e); // The mapping can be rebuilt from the directories.
             }
             return chosen;
         }

@@ -2,11 +2,11 @@ package io.braid.broker.shard;
 
 import java.io.IOException;
 
-/** The log directory in which a shard lies cannot be used. */
+/** Indicates that the log directory of a shard is unusable. */
 final class LogDirectoryOfflineException extends IOException {
     private static final long serialVersionUID = 1;
 
     LogDirectoryOfflineException(int shardId, String directory) {
-        super("shard " + shardId + " lies in the log directory " + directory + ", which is offline");
+        super("shard " + shardId + " is stored in log directory " + directory + ", which is offline");
     }
 }

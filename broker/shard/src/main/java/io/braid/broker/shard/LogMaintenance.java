@@ -6,14 +6,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The upkeep of a shard's log: what is due is asked for on the shard thread, which owns this, and what takes long of it runs in the
- * background. The log must not be closed before {@link #awaitJobs} has returned.
+ * Schedules the maintenance of a shard's log. The shard thread, which owns this object, polls for due work, and long
+ * jobs run in the background. The log must not be closed before {@link #awaitJobs} has returned.
  */
 final class LogMaintenance {
     private final SharedLog log;
     private final ShardReplica replica;
     private final Executor background;
-    private final AtomicInteger jobs = new AtomicInteger(); // that run or wait for a thread
+    private final AtomicInteger jobs = new AtomicInteger(); // Running and queued jobs.
 
     LogMaintenance(SharedLog log, ShardReplica replica, Executor background) {
         this.log = log;
@@ -21,7 +21,7 @@ final class LogMaintenance {
         this.background = background;
     }
 
-    /** Hands what is due to the background. */
+    /** Submits the due work to the background executor. */
     void poll(long nowMs) {
         log.rewriteBelow(replica.rewriteBelowLsn());
         log.pollMaintenance(nowMs).ifPresent(this::inBackground);
@@ -38,7 +38,7 @@ final class LogMaintenance {
         });
     }
 
-    /** Waits for what runs in the background; there must be no {@link #poll} any more. Another thread. */
+    /** Waits for the background jobs. Called from another thread, after the last {@link #poll}. */
     void awaitJobs() throws InterruptedException {
         while (jobs.get() > 0) {
             Thread.sleep(5);

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards whose log directory could not be opened: each leaves its in-sync set, so that others lead and need not wait for it.
- * Thread-safe.
+ * The shards whose log directory could not be opened. Each withdraws from its ISR, so that other replicas can lead and
+ * do not wait for it. Thread-safe.
  */
 final class OfflineShards {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineShards.class);
@@ -23,7 +23,7 @@ final class OfflineShards {
         this.proposer = proposer;
     }
 
-    /** A newer image names this broker as a replica. */
+    /** Applies a newer assignment that names this broker as a replica. */
     synchronized void onImage(ShardAssignment assignment) {
         InSyncWithdrawal withdrawal = withdrawals.computeIfAbsent(assignment.shardId(), id -> {
             InSyncWithdrawal made = new InSyncWithdrawal(brokerId, false);
@@ -33,7 +33,7 @@ final class OfflineShards {
         withdrawal.onImage(assignment);
     }
 
-    /** Makes the proposals that are due; about every second. */
+    /** Submits the due proposals. Called about once per second. */
     synchronized void tick(long nowMs) {
         withdrawals.values().forEach(one -> one.proposal(nowMs).ifPresent(command -> propose(one, command)));
     }

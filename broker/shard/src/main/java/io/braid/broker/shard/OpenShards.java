@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards whose logs are open on this broker, and the threads that run them: a shard keeps its thread from one log to the next.
+ * The shards whose logs are open on this broker, and the threads that run them. A shard keeps its thread when its log
+ * is replaced.
  *
- * <p>Thread-safe, but for one shard only one thread at a time opens or closes the log.
+ * <p>Thread-safe, but only one thread at a time may open or close the log of a given shard.
  */
 final class OpenShards {
     private static final Logger LOG = LoggerFactory.getLogger(OpenShards.class);
@@ -39,18 +40,22 @@ final class OpenShards {
     private final ExecutorService background;
     private final Map<Integer, ShardHost> hosts = new ConcurrentHashMap<>();
 
-    /** Something to do with a shard on its thread. */
+    /** An action that runs on a shard's thread. */
     @FunctionalInterface
     interface HostAction {
         /**
-         * Does it.
+         * Runs the action.
          *
-         * @param nowMs wall-clock milliseconds
+         * @param nowMs the wall-clock time in milliseconds
          */
         void run(ShardHost host, long nowMs);
     }
 
-    /** @param acked see {@link FollowListener#acked} */
+    /**
+     * Creates the threads without starting them.
+     *
+     * @param acked see {@link FollowListener#acked}
+     */
     OpenShards(
             ReplicaConfig replicaConfig,
             LogDirectories directories,
@@ -97,7 +102,7 @@ final class OpenShards {
         }
     }
 
-    /** The shard's host; opens and recovers its log if that is not open, which may block. */
+    /** Returns the shard's host. Opens and recovers its log if necessary, which may block. */
     ShardHost open(int shardId) throws IOException {
         ShardHost existing = hosts.get(shardId);
         if (existing != null) {
@@ -111,12 +116,12 @@ final class OpenShards {
         return host;
     }
 
-    /** The thread of a shard, which need not be here. */
+    /** Returns the thread of a shard, which need not be on this broker. */
     ShardThread threadOf(int shardId) {
         return threads.get(Math.floorMod(shardId, threads.size()));
     }
 
-    /** Null when the shard's log is not open. */
+    /** Returns the shard's host, or null if its log is not open. */
     ShardHost find(int shardId) {
         return hosts.get(shardId);
     }
@@ -125,13 +130,19 @@ final class OpenShards {
         return hosts.containsKey(shardId);
     }
 
-    /** Has the action run on the shard's thread; false when the shard is not here or its queue is full: then it does not run. */
+    /**
+     * Submits an action to the shard's thread. Returns false, and does not run it, if the shard is not open or the
+     * queue is full.
+     */
     boolean tell(int shardId, HostAction action) {
         ShardHost host = hosts.get(shardId);
         return host != null && host.thread().submit(nowMs -> action.run(host, nowMs));
     }
 
-    /** As {@link #tell}, for what a follower says: an idle thread is woken for it only if it changes something, see {@link FollowerWakeups}. */
+    /**
+     * Submits an action for a follower's fetch, and wakes an idle thread only if necessary. See
+     * {@link FollowerWakeups}.
+     */
     boolean tell(ReplicaFetch fetch, HostAction action) {
         ShardHost host = hosts.get(fetch.shardId());
         if (host == null || !host.thread().leave(nowMs -> action.run(host, nowMs))) {
@@ -143,7 +154,7 @@ final class OpenShards {
         return true;
     }
 
-    /** As {@link #tell}, for all shards; those whose queue is full are left out. */
+    /** Submits an action for every shard, skipping those whose queue is full. */
     void tellAll(HostAction action) {
         for (Integer id : hosts.keySet()) {
             tell(id, action);
@@ -151,8 +162,9 @@ final class OpenShards {
     }
 
     /**
-     * Takes a shard out, so that it answers as one that is not here, ends whatever uses its log, and closes that. Blocks; not on a
-     * shard thread. When it fails, the log may still be in use: the shard stays where it is, so that nobody opens the log twice.
+     * Removes a shard so that it appears absent, stops all users of its log, and closes the log. Blocks, and must not
+     * be called on a shard thread. After a failure the log may still be in use, so the shard stays registered to
+     * prevent the log from being opened twice.
      */
     void retire(int shardId) throws IOException {
         ShardHost host = hosts.remove(shardId);
@@ -178,9 +190,9 @@ final class OpenShards {
             host.awaitBackgroundJobs();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while a shard's log was replaced", e);
+            throw new IOException("interrupted while replacing a shard's log", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("shard " + host.shardId() + " does not let go of its log", e);
+            throw new IOException("shard " + host.shardId() + " did not release its log", e);
         }
         host.close();
     }
@@ -209,12 +221,12 @@ final class OpenShards {
 
     // ---- inspection
 
-    /** In no particular order. */
+    /** Returns all hosts in no particular order. */
     List<ShardHost> all() {
         return List.copyOf(hosts.values());
     }
 
-    /** In ascending order. */
+    /** Returns the shard ids in ascending order. */
     List<Integer> ids() {
         return hosts.keySet().stream().sorted().toList();
     }
@@ -223,12 +235,12 @@ final class OpenShards {
         return threads.size();
     }
 
-    /** Messages that wait for one of the threads. */
+    /** Returns the number of queued messages for one thread. */
     int queueDepth(int thread) {
         return threads.get(thread).queueDepth();
     }
 
-    /** Forces that wait. */
+    /** Returns the number of queued fsync requests. */
     int flushQueueDepth() {
         return flushThread.queueDepth();
     }

@@ -28,9 +28,10 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A shard's part in transactions: its leader joins one before it takes the first batch of it, and writes its end into all partitions at once.
+ * A shard's participation in transactions. The leader joins a transaction before it accepts the transaction's first
+ * batch, and writes the markers to all partitions together.
  *
- * <p>Owned by the shard thread; the coordinator answers on other threads.
+ * <p>Owned by the shard thread; the coordinator responds on other threads.
  */
 public final class Participation implements ProducerJoins.Outcome {
     private final Host host;
@@ -41,36 +42,40 @@ public final class Participation implements ProducerJoins.Outcome {
     /** The topics, by producer, whose markers are in the log but not yet known to be on enough replicas. */
     private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
 
-    /** The shard, as it is here. Everything but {@link #submit} is called on its thread. */
+    /** The local replica of the shard. All methods except {@link #submit} are called on its thread. */
     public interface Host {
         int shardId();
 
-        /** -1 when this broker does not lead the shard or its log is out of order. */
+        /** Returns the leader epoch, or -1 if this broker does not lead the shard or its log is offline. */
         int leaderEpoch();
 
-        /** Whether nothing can be appended any more. */
+        /** Returns whether the log no longer accepts appends. */
         boolean offline();
 
-        /** Runs a step on the shard's thread, with the time in ms. Any thread. */
+        /** Runs a step on the shard thread, passing the time in milliseconds. Any thread. */
         void submit(LongConsumer step);
 
-        /** Takes batches that have nothing to wait for. */
+        /** Accepts batches that are ready to be appended. */
         void take(AppendTask task);
 
-        /** Appends what was taken and is not in the log yet. */
+        /** Appends the accepted batches that are not in the log yet. */
         void appendPending(long nowMs);
 
-        /** An entry that no task waits for was appended. */
+        /** Called after an entry that no task waits for was appended. */
         void onControlEntry();
 
-        /** Tells NONE once the entries below the LSN are committed, or why nobody can say. */
+        /** Reports NONE once the entries below the LSN are committed, or an error if the outcome is unknown. */
         void whenCommitted(long lsn, Consumer<Errors> answer);
 
-        /** The log has failed. */
+        /** Takes the shard offline because its log has failed. */
         void goOffline(Exception e);
     }
 
-    /** @param log that of the replica */
+    /**
+     * Creates the participant.
+     *
+     * @param log the replica's log
+     */
     public Participation(Host host, ShardStore log, ShardReplica replica, TransactionJoins coordinator) {
         this.host = host;
         this.log = log;
@@ -81,7 +86,7 @@ public final class Participation implements ProducerJoins.Outcome {
 
     // ---- joining
 
-    /** Has a task with transactional batches staged as soon as the shard takes part in their transaction. */
+    /** Stages a task with transactional batches as soon as the shard has joined their transaction. */
     public void add(AppendTask task) {
         joins.add(task);
     }
@@ -107,20 +112,20 @@ public final class Participation implements ProducerJoins.Outcome {
         task.onDone().run();
     }
 
-    /** This broker does not lead any more: who waits is answered. */
+    /** Fails all waiting tasks because this broker no longer leads. */
     public void onLeadLost(Errors error) {
         joins.onLeadLost(error);
         unsafeEnds.clear();
     }
 
-    /** Time passes: to be called some times a second. */
+    /** Expires waiting tasks. Must be called several times per second. */
     public void tick(long nowMs) {
         joins.tick(nowMs);
     }
 
     // ---- ending
 
-    /** As {@link io.braid.broker.transaction.TransactionalShards#end}. */
+    /** Implements {@link io.braid.broker.transaction.TransactionalShards#end}. */
     public void end(
             int leaderEpoch,
             TransactionEnd end,
@@ -147,7 +152,7 @@ public final class Participation implements ProducerJoins.Outcome {
         }
     }
 
-    /** As {@link io.braid.broker.transaction.TransactionalShards#endIn}. */
+    /** Implements {@link io.braid.broker.transaction.TransactionalShards#endIn}. */
     void endIn(
             List<OpenPartition> partitions,
             TransactionEnd end,
@@ -175,8 +180,9 @@ public final class Participation implements ProducerJoins.Outcome {
     }
 
     /**
-     * Answers also what was appended before: an earlier end may not be committed yet. An end is as safe as the records that it is about:
-     * as many replicas have it as their topics want for acks=all. Otherwise whoever decided it is told to say it again.
+     * Appends the markers and responds once they and all earlier entries are committed, because an earlier marker may
+     * still be uncommitted. A marker must be as durable as the transaction's records, so it needs as many in-sync
+     * replicas as their topics require for acks=all. Otherwise the sender receives an error and retries.
      */
     private void append(
             IntArrayList partitionRows,
@@ -219,7 +225,7 @@ public final class Participation implements ProducerJoins.Outcome {
     private Set<Uuid> topicsOf(int[] rows) {
         Set<Uuid> topics = new HashSet<>();
         Uuid last = Uuid.ZERO_UUID;
-        for (int row : rows) { // partitions of a topic mostly lie side by side
+        for (int row : rows) { // The partitions of a topic are usually adjacent.
             long msb = log.partitions().topicIdMsb(row);
             long lsb = log.partitions().topicIdLsb(row);
             if (last.getMostSignificantBits() != msb || last.getLeastSignificantBits() != lsb) {
@@ -252,7 +258,7 @@ public final class Participation implements ProducerJoins.Outcome {
 
     // ---- inspection
 
-    /** As {@link io.braid.broker.transaction.TransactionalShards#open}. */
+    /** Implements {@link io.braid.broker.transaction.TransactionalShards#open}. */
     void open(long producerId, BiConsumer<Errors, List<OpenPartition>> answer) {
         if (host.leaderEpoch() < 0) {
             answer.accept(Errors.NOT_LEADER_OR_FOLLOWER, List.of());

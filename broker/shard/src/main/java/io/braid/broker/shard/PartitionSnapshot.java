@@ -8,18 +8,18 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a read needs to know of one partition, taken on the shard thread at one moment. Immutable.
+ * The state of one partition that a read needs, captured on the shard thread. Immutable.
  *
- * @param error          why the partition cannot be read here, or NONE
- * @param leaderEpoch    the shard's leader epoch as this broker knows it, -1 when unknown
- * @param logStartOffset first offset that exists
- * @param highWatermark  first offset that consumers may not see
- * @param lastStableOffset first offset that consumers of committed transactions may not see, at most the high watermark
- * @param aborted        the transactions whose records such consumers leave out
- * @param settled        whether the high watermark is at or above all that clients have ever seen of it (KIP-207); false on a
- *                       follower, and on a new leader until the start of its epoch is committed
- * @param leads          whether this broker leads the shard; a follower may simply not have yet what it is asked for
- * @param view           the stored batches, empty while the partition has never had one
+ * @param error the reason why the partition cannot be read on this broker, or NONE
+ * @param leaderEpoch the shard's leader epoch as this broker knows it, or -1 if unknown
+ * @param logStartOffset the first existing offset
+ * @param highWatermark the first offset that consumers may not see
+ * @param lastStableOffset the first offset that read_committed consumers may not see; at most the high watermark
+ * @param aborted the transactions whose records read_committed consumers skip
+ * @param settled whether the high watermark is at least as high as any that clients have seen (KIP-207); false on a
+ *     follower, and on a new leader until the start of its epoch is committed
+ * @param leads whether this broker leads the shard; a follower may not have the requested offset yet
+ * @param view the stored batches; empty if the partition has never had any
  */
 public record PartitionSnapshot(
         Errors error,
@@ -36,35 +36,38 @@ public record PartitionSnapshot(
                 error, leaderEpoch, -1, -1, -1, AbortedRanges.NONE, false, false, Optional.empty());
     }
 
-    /** A partition without data: nothing is stored of it. */
+    /** Returns the snapshot of a partition that has no stored state. */
     static PartitionSnapshot empty(int leaderEpoch, boolean settled, boolean leads) {
         return new PartitionSnapshot(
                 Errors.NONE, leaderEpoch, 0, 0, 0, AbortedRanges.NONE, settled, leads, Optional.empty());
     }
 
     /**
-     * Where a reader has to stop.
+     * Returns the offset at which a reader must stop.
      *
-     * @param committed whether it wants committed transactions only
+     * @param committed whether the reader uses read_committed isolation
      */
     public long endOffset(boolean committed) {
         return committed ? lastStableOffset : highWatermark;
     }
 
-    /** Where a reader of committed transactions has to stop. Of a view the shard knows that only roughly, and this may block. */
+    /**
+     * Returns the exact last stable offset. For a view, the shard knows only an approximation, so this call may block.
+     */
     public long stableOffset() throws IOException {
         return view.isPresent() ? view.get().stableOffset(lastStableOffset) : lastStableOffset;
     }
 
-    /** First offset that no batch here has; consumers may see less. */
+    /** Returns the log end offset, which may be beyond what consumers can see. */
     public long logEndOffset() {
         return view.map(ReadableRecords::nextOffset).orElse(highWatermark);
     }
 
     /**
-     * Where a leader epoch ends here; empty when the shard has not had it yet. May block, unless it is the present one.
+     * Returns the end of a leader epoch, or empty if the shard has not reached it yet. May block, except for the
+     * current epoch.
      *
-     * @param epoch of a record, 0 or more
+     * @param epoch the epoch of a record, at least 0
      */
     public Optional<EpochEnd> endOfEpoch(int epoch) throws IOException {
         if (epoch > leaderEpoch) {
@@ -76,14 +79,14 @@ public record PartitionSnapshot(
                         : view.get().endOfEpoch(epoch));
     }
 
-    /** Why a consumer's fetch offset is refused, or NONE. */
+    /** Validates a consumer's fetch offset and returns the error, or NONE. */
     public Errors check(long fetchOffset) {
         if (error != Errors.NONE) {
             return error;
         }
         if (fetchOffset < logStartOffset) {
-            // What moved the log start may be in the log of a new leader and not be committed: it may still be taken
-            // back.
+            // On a new leader, the entry that moved the log start offset may be uncommitted and could still be
+            // truncated.
             return leads && !settled ? Errors.OFFSET_NOT_AVAILABLE : Errors.OFFSET_OUT_OF_RANGE;
         }
         if (fetchOffset > (leads ? logEndOffset() : highWatermark)) {

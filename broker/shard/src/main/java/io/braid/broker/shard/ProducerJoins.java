@@ -15,20 +15,21 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * In which producers' transactions the leader of a shard takes part. Before the first batch of one is appended the coordinator is asked to remember
- * the shard; until it has answered, that producer's batches are held in order.
+ * Tracks the transactions that the leader of a shard has joined. Before the first batch of a transaction is appended,
+ * the leader asks the coordinator to add the shard, and holds that producer's batches in order until the response
+ * arrives.
  *
- * <p>Pure: questions go out as {@link Join}s, answers come in. It is forgotten with the leadership: a new leader asks again. Owned by the shard
- * thread.
+ * <p>Pure: it emits {@link Join} requests and receives their responses. The state is discarded on loss of leadership,
+ * and a new leader joins again. Owned by the shard thread.
  */
 final class ProducerJoins {
     private static final long NONE = -1;
 
-    /** What becomes of a task. */
+    /** Receives the decision on a task. */
     interface Outcome {
         void stage(AppendTask task);
 
-        /** Answers the task with an error as the producer is to see it. */
+        /** Fails the task with the error that the producer will see. */
         void refuse(AppendTask task, Errors error);
     }
 
@@ -37,14 +38,14 @@ final class ProducerJoins {
     private final Outcome outcome;
     private final Map<Long, Member> members = new HashMap<>();
 
-    /** A producer that has joined or wants to. */
+    /** A producer whose transaction the shard has joined or is joining. */
     private static final class Member {
-        /** Null once it is answered. */
+        /** The join in flight, or null. */
         private Join asked;
 
         private short epoch;
         private long stamp = NONE;
-        /** The greatest stamp of the ends that came while the coordinator was asked. */
+        /** The highest stamp of the transaction ends that arrived while the join was in flight. */
         private long endedStamp = NONE;
 
         private final Queue<AppendTask> held = new ArrayDeque<>();
@@ -56,7 +57,7 @@ final class ProducerJoins {
         this.outcome = outcome;
     }
 
-    /** Has a task with transactional batches staged, or refused, now or once the coordinator has answered. */
+    /** Stages or rejects a task with transactional batches, either now or once the coordinator has responded. */
     void add(AppendTask task) {
         TransactionalWriter writer = task.writer().orElseThrow();
         Member member = members.computeIfAbsent(writer.producerId(), id -> new Member());
@@ -86,8 +87,8 @@ final class ProducerJoins {
         questions.accept(join);
     }
 
-    /** Takes an answer; one to a question that is not asked any more changes nothing. */
-    @SuppressWarnings("ReferenceEquality") // a later question may be the same, and its answer another one
+    /** Handles a join response, and ignores it if the request is obsolete. */
+    @SuppressWarnings("ReferenceEquality") // A later request may be equal but have a different response.
     void onJoined(Join join, Joined answer) {
         Member member = members.get(join.producerId());
         if (member == null || member.asked != join) {
@@ -95,7 +96,7 @@ final class ProducerJoins {
         }
         boolean joined = answer.error() == Errors.NONE;
         if (joined && answer.stamp() <= member.endedStamp) {
-            // That transaction is over: the batches are of the next one.
+            // That transaction has ended, so the batches belong to the next one.
             Join again =
                     new Join(join.transactionalId(), join.producerId(), join.producerEpoch(), shard, join.announced());
             ask(member, again);
@@ -119,7 +120,10 @@ final class ProducerJoins {
         }
     }
 
-    /** A transaction ends; false when the producer has joined a later one, so that nothing here is meant. */
+    /**
+     * Records the end of a transaction. Returns false if the producer has joined a later one, so that the end does not
+     * apply.
+     */
     boolean onEnd(TransactionEnd end) {
         Member member = members.get(end.producerId());
         if (member == null) {
@@ -138,14 +142,14 @@ final class ProducerJoins {
         return true;
     }
 
-    /** This broker does not lead any more. */
+    /** Rejects all held tasks because this broker no longer leads. */
     void onLeadLost(Errors error) {
         List<Member> all = new ArrayList<>(members.values());
         members.clear();
         all.forEach(member -> member.held.forEach(task -> outcome.refuse(task, error)));
     }
 
-    /** Time passes: those that have waited long enough are answered. */
+    /** Fails the held tasks whose deadlines have passed. */
     void tick(long nowMs) {
         List<AppendTask> late = new ArrayList<>();
         for (Member member : members.values()) {

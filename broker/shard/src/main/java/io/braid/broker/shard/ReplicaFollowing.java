@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's replica as it follows: where it goes on, and what it takes of its leader's answers. Entries that are damaged, or that the
- * disk has no room for, are asked for again; any other fault takes the shard offline. Owned by the shard thread.
+ * The follower side of a shard's replica: it reports the fetch position and applies the leader's responses. Entries
+ * that are corrupt or do not fit on the disk are fetched again; any other failure takes the shard offline. Owned by the
+ * shard thread.
  */
 final class ReplicaFollowing {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFollowing.class);
@@ -30,20 +31,23 @@ final class ReplicaFollowing {
         this.news = news;
     }
 
-    /** Where to go on. */
+    /** Returns the next fetch position. */
     FollowerPosition position() {
         if (host.offline()) {
             return FollowerPosition.failed(host.shardId(), Errors.KAFKA_STORAGE_ERROR);
         }
         FollowerPosition position = replica.position();
-        // A hole that is not at the end is not filled by what comes behind it.
+        // Fetching later entries cannot fill a hole in the middle of the log.
         boolean hole = log.lostEntries()
                 .filter(lost -> lost.toLsn() > lost.fromLsn() && lost.fromLsn() < replica.nextLsn())
                 .isPresent();
         return hole && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
     }
 
-    /** Takes a leader's answer and owns its entries; returns where to go on, also when the answer did not fit. */
+    /**
+     * Applies a leader's response and takes ownership of its entries. Returns the next fetch position, even if the
+     * response was dropped.
+     */
     FollowerPosition apply(ReplicaAnswer answer, long nowMs) {
         if (host.offline()) {
             answer.entries().release();

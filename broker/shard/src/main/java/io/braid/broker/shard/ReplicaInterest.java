@@ -1,13 +1,13 @@
 package io.braid.broker.shard;
 
-/** A follower's session that waits for entries of a shard, while it waits. */
+/** The interest of a follower's session while it waits for the entries of a shard. */
 @FunctionalInterface
 public interface ReplicaInterest {
     /**
-     * More is committed, and there are no new entries. On the shard thread; must not block.
+     * Called when the commit LSN advances without new entries. Runs on the shard thread; must not block.
      *
-     * @param leaderEpoch in which it is
-     * @param commitLsn every entry below is committed
+     * @param leaderEpoch the current leader epoch
+     * @param commitLsn all entries below this LSN are committed
      */
     void onCommit(int shardId, int leaderEpoch, long commitLsn);
 }

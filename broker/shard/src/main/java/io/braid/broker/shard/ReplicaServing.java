@@ -23,15 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The followers of a shard: their fetches are noted when they come and looked at together at the end of the shard thread's poll,
- * when what the poll has appended and committed is there. One that finds nothing waits, and is answered by the append that
- * brings entries: no message goes to and fro between a follower's session and the shard for it. Owned by the shard thread;
- * entries are read on other threads.
+ * Serves the followers of a shard. Fetches are recorded on arrival and processed together at the end of the shard
+ * thread's poll, after its appends and commits. A fetch that finds no entries waits, and the next append completes it
+ * without further messages between the session and the shard. Owned by the shard thread; entries are read on other
+ * threads.
  */
 final class ReplicaServing {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaServing.class);
 
-    /** Times a read is tried whose segment was deleted, or whose log was cut, since its view was taken. */
+    /**
+     * The maximum number of attempts for a read whose segment was deleted, or whose log was truncated, after it
+     * started.
+     */
     private static final int READS = 3;
 
     private final int shardId;
@@ -39,9 +42,9 @@ final class ReplicaServing {
     private final ShardReplica replica;
     private final ShardThread thread;
     private final List<Served> fetches = new ArrayList<>();
-    /** Those that wait for entries; one for each interest. */
+    /** The fetches that wait for entries, one per interest. */
     private final Map<ReplicaInterest, Served> waiting = new LinkedHashMap<>();
-    /** By broker id: each remembers its place in the log. */
+    /** The readers by broker id. Each remembers its position in the log. */
     private final Map<Integer, EntryReader> readers = new HashMap<>();
 
     private long toldNextLsn = -1;
@@ -60,23 +63,23 @@ final class ReplicaServing {
     void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer, long nowMs) {
         replica.onFetch(fetch, nowMs);
         if (interest != null) {
-            forget(interest); // an earlier fetch gives way, also to an append of this poll
+            forget(interest); // Replaces the earlier fetch, even if this poll appends entries.
         }
         fetches.add(new Served(fetch, interest, reads, answer));
     }
 
-    /** Notes what a follower has; there is no answer. */
+    /** Records a follower's position without responding. */
     void acknowledge(ReplicaFetch fetch, long nowMs) {
         replica.onFetch(fetch, nowMs);
     }
 
-    /** Whoever waits with this interest does so no more, and gets no answer. */
+    /** Cancels the waiting fetch with this interest without responding. */
     void forget(ReplicaInterest interest) {
         waiting.remove(interest);
         fetches.removeIf(served -> served.interest() == interest);
     }
 
-    /** The end of a poll: answers who waited if there is news, and looks at what came. */
+    /** Ends a poll: notifies the waiting fetches of any updates and processes the new fetches. */
     void finish() {
         long commitLsn = replica.commitLsn();
         if (toldNextLsn != replica.nextLsn()) {
@@ -92,13 +95,15 @@ final class ReplicaServing {
         fetches.clear();
     }
 
-    /** Who came before the news that this broker leads is noted and answered now; the others are sent to the new leader. */
+    /**
+     * Serves the fetches that arrived before this broker learned that it leads, or redirects them to the new leader.
+     */
     void onRoleChanged(long nowMs) {
         waiting.values().forEach(served -> replica.onFetch(served.fetch(), nowMs));
         answerWaiting();
     }
 
-    /** Looks again at all that wait, whatever happened: another leader, more entries, a log that was cut. */
+    /** Re-evaluates all waiting fetches after a leader change, an append or a truncation. */
     void answerWaiting() {
         if (!waiting.isEmpty()) {
             List<Served> all = List.copyOf(waiting.values());
@@ -107,7 +112,7 @@ final class ReplicaServing {
         }
     }
 
-    /** The log is of no use: nothing is read from it any more. */
+    /** Fails all fetches because the log is unusable. */
     void fail(Errors error) {
         List<Served> all = new ArrayList<>(waiting.values());
         all.addAll(fetches);
@@ -127,7 +132,7 @@ final class ReplicaServing {
             waiting.put(served.interest(), served);
             served.interest().onCommit(shardId, answer.leaderEpoch(), answer.commitLsn());
         } else if (served.fetch().leaderEpoch() > replica.leaderEpoch() && served.interest() != null) {
-            waiting.put(served.interest(), served); // the follower has heard of our election before us
+            waiting.put(served.interest(), served); // The follower learned of our election before we did.
         } else {
             served.answer().accept(answer);
         }
@@ -137,7 +142,7 @@ final class ReplicaServing {
         ReplicaAnswer whole;
         try {
             EntryRun run;
-            synchronized (reader) { // two reads for one follower would share its place
+            synchronized (reader) { // Two reads for one follower would share the reader's position.
                 run = reader.read(
                         view, served.fetch().fetchLsn(), served.fetch().maxBytes(), PooledByteBufAllocator.DEFAULT);
             }
@@ -150,7 +155,7 @@ final class ReplicaServing {
             }
             whole = answer.failed(Errors.NOT_LEADER_OR_FOLLOWER);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            // When memory for buffers is short, others give some back: the follower asks again.
+            // A shortage of buffer memory is temporary, and the follower retries.
             LOG.error(
                     "event=replica_read_failed shard={} lsn={}",
                     shardId,
@@ -161,7 +166,9 @@ final class ReplicaServing {
         served.answer().accept(whole);
     }
 
-    /** Asks anew whether this broker leads: what a cut log has by now may be another leader's. */
+    /**
+     * Retries a read after checking leadership again, because a truncated log may now hold another leader's entries.
+     */
     private boolean readAgain(Served served, EntryReader reader, int attempt) {
         return thread.submit(nowMs -> {
             ReplicaAnswer answer = replica.answer(served.fetch());

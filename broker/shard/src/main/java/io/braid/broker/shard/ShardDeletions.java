@@ -20,10 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What ends data of a shard: log starts that are moved, topics that are deleted, retention. The leader writes each as an entry of the
- * log, behind the batches that came before it; it takes effect on every replica once it is committed.
+ * Deletes data from a shard: moves log start offsets, deletes topics and applies retention. The leader writes each
+ * deletion as a log entry after the batches that preceded it, and it takes effect on every replica once it is
+ * committed.
  *
- * <p>Owned by the shard thread; what retention finds is looked for in the background.
+ * <p>Owned by the shard thread; retention scans run in the background.
  */
 final class ShardDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeletions.class);
@@ -50,7 +51,7 @@ final class ShardDeletions {
     }
 
     /**
-     * Moves a partition's log start; {@code answer} hears NONE once it has taken effect.
+     * Moves a partition's log start offset. {@code answer} receives NONE once the move has taken effect.
      *
      * @param newLogStart an offset, or a negative number for the high watermark
      */
@@ -82,7 +83,7 @@ final class ShardDeletions {
         }
     }
 
-    /** Ends a deleted topic's data in this shard, if it has any and this broker leads. */
+    /** Deletes a deleted topic's data from this shard, if it has any and this broker leads. */
     void deleteTopic(Uuid topicId, long nowMs) {
         host.appendPending(nowMs);
         if (host.leaderEpoch() < 0 || replica.isDying(topicId) || !hasData(topicId)) {
@@ -102,7 +103,9 @@ final class ShardDeletions {
         }
     }
 
-    /** Ends the data of every topic that has some here and is not in the image; the image must know of our leadership. */
+    /**
+     * Deletes the data of every topic that is missing from the image. The image must show this broker as the leader.
+     */
     void deleteTopicsMissingIn(ClusterImage image, long nowMs) {
         if (host.leaderEpoch() >= 0) {
             for (Uuid topic : topics()) {
@@ -113,7 +116,7 @@ final class ShardDeletions {
         }
     }
 
-    /** Looks for data past its retention in the background, then moves the log starts found. */
+    /** Scans for expired data in the background, then moves the log start offsets. */
     void retain(RetentionPolicy policy, long nowMs) {
         if (retaining || host.offline()) {
             return;
@@ -141,13 +144,13 @@ final class ShardDeletions {
         });
     }
 
-    /** The offset, or where a transaction is open before it: nobody could tell later how it ended. */
+    /** Caps the offset at the start of any open transaction, whose outcome could otherwise not be determined later. */
     private long stableOffset(Uuid topicId, int partition, long offset) {
         int row = replica.find(topicId, partition);
         return row < 0 || !replica.settled() ? offset : Math.min(offset, replica.lastStableOffset(row));
     }
 
-    /** Background thread. */
+    /** Runs on a background thread. */
     private List<LogStartAdvance> found(RetentionScan scan, RetentionPolicy policy, long nowMs) {
         try {
             return scan.run(policy, nowMs);

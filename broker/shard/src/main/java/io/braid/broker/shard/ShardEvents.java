@@ -1,10 +1,10 @@
 package io.braid.broker.shard;
 
-/** What metrics want to hear of shards. Called on shard threads; must be quick. */
+/** Receives shard events for metrics. Called on shard threads, so implementations must be fast. */
 @FunctionalInterface
 public interface ShardEvents {
     ShardEvents NONE = (batches, records, bytes) -> {};
 
-    /** One document of {@code batches} batches was appended. */
+    /** Called after a document with {@code batches} batches was appended. */
     void appended(int batches, long records, long bytes);
 }

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Which log directory each shard lives in, and where each directory lies, kept as a text in every one of several directories: when
- * one cannot be read, the others still tell what is in it, so that its shards are not begun anew elsewhere.
+ * The log directory of each shard and the path of each directory. With multiple directories, each stores a copy. If one
+ * becomes unreadable, the others still record its shards, so that they are not recreated elsewhere.
  *
  * <p>Not thread-safe.
  */
@@ -24,10 +24,14 @@ final class ShardHomes {
     private final Map<Uuid, String> places = new LinkedHashMap<>();
     private long revision;
 
-    /** None known. */
+    /** Creates an empty mapping. */
     ShardHomes() {}
 
-    /** @throws IllegalArgumentException the text is damaged, or of a version that is not known */
+    /**
+     * Parses a stored mapping.
+     *
+     * @throws IllegalArgumentException if it is corrupt or has an unknown version
+     */
     static ShardHomes parse(String text) {
         Properties lines = new Properties();
         try {
@@ -51,7 +55,7 @@ final class ShardHomes {
         return parsed;
     }
 
-    /** For {@link #parse}; each text is newer than those before. */
+    /** Serializes the mapping for {@link #parse} and increments the revision. */
     String text() {
         revision++;
         StringBuilder text = new StringBuilder("version=" + VERSION + "\nrevision=" + revision + "\n");
@@ -65,7 +69,7 @@ final class ShardHomes {
         return text.append("end=end\n").toString();
     }
 
-    /** Grows with every text. */
+    /** Returns the revision, which increases with each serialization. */
     long revision() {
         return revision;
     }
@@ -74,7 +78,7 @@ final class ShardHomes {
         return Optional.ofNullable(homes.get(shard));
     }
 
-    /** False if that was known. */
+    /** Records a shard's directory and returns whether the mapping changed. */
     boolean put(int shard, Uuid directory) {
         return !directory.equals(homes.put(shard, directory));
     }
@@ -87,12 +91,12 @@ final class ShardHomes {
         return homes.values().stream().filter(directory::equals).count();
     }
 
-    /** By shard. */
+    /** Returns the directory ids by shard. */
     Map<Integer, Uuid> all() {
         return new TreeMap<>(homes);
     }
 
-    /** The directory that lay at a path when it was last seen. */
+    /** Returns the directory that was last seen at a path. */
     Optional<Uuid> directoryAt(String path) {
         return places.entrySet().stream()
                 .filter(place -> place.getValue().equals(path))
@@ -101,8 +105,8 @@ final class ShardHomes {
     }
 
     /**
-     * Says which directories there are and where they lie; shards in others are forgotten, since whoever takes a directory out of the
-     * configuration gives up what is in it. False if all that was known.
+     * Sets the current directories and their paths, and returns whether the mapping changed. Shards in other
+     * directories are forgotten, because removing a directory from the configuration abandons its contents.
      */
     boolean directories(Map<Uuid, String> now) {
         boolean changed = !new HashMap<>(places).equals(now);

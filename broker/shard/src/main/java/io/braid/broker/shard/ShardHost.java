@@ -29,19 +29,19 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One shard on this broker: the replica core with its log, and the order in which a poll of the shard's thread does what is to be
- * done with them. Around the core are the answers that wait ({@link Acknowledgements}), what clients read ({@link ShardReads}), the
- * followers that ask ({@link ReplicaServing}), the leader that is followed ({@link ReplicaFollowing}), what ends data
- * ({@link ShardDeletions}), changes of the in-sync set ({@link InSyncChanges}), forces ({@link GroupFlush}) and the upkeep of the log
- * ({@link LogMaintenance}).
+ * One shard on this broker: the replica core, its log, and the order in which a poll of the shard thread drives them.
+ * The components around the core handle pending responses ({@link Acknowledgements}), client reads
+ * ({@link ShardReads}), fetches from followers ({@link ReplicaServing}), following the leader
+ * ({@link ReplicaFollowing}), deletions ({@link ShardDeletions}), ISR changes ({@link InSyncChanges}), fsyncs
+ * ({@link GroupFlush}) and log maintenance ({@link LogMaintenance}).
  *
- * <p>Owned by its shard thread, and its parts with it; other threads reach it through {@link Shards} and
- * {@link ShardReplication}. A fault of its log takes this shard offline and nothing else.
+ * <p>The host and its components are owned by the shard thread; other threads use {@link Shards} and
+ * {@link ShardReplication}. A log failure takes only this shard offline.
  */
 final class ShardHost implements Participation.Host {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
 
-    /** What a host needs of its surroundings; the same for all hosts of a thread. */
+    /** The dependencies that all hosts of a thread share. */
     record Surroundings(
             ReplicaConfig config,
             FlushThread flushThread,
@@ -127,7 +127,7 @@ final class ShardHost implements Participation.Host {
         return reads;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     FollowerWakeups wakeups() {
         return wakeups;
     }
@@ -148,13 +148,13 @@ final class ShardHost implements Participation.Host {
         return closed;
     }
 
-    /** The topics are gone from the metadata: nobody reads them any more, and who leads ends their data. */
+    /** Called when topics are deleted from the metadata. Ends their reads and, on the leader, deletes their data. */
     void onTopicsDeleted(Set<Uuid> topics, long nowMs) {
         news.onTopicsDeleted(topics);
         topics.forEach(topic -> deletions.deleteTopic(topic, nowMs));
     }
 
-    /** Whether the log has failed or is about to be replaced: nothing is read from it or appended to it any more. */
+    /** Returns whether the log has failed or is about to be replaced, and so allows no more reads or appends. */
     @Override
     public boolean offline() {
         return offline;
@@ -162,7 +162,7 @@ final class ShardHost implements Participation.Host {
 
     // ---- role
 
-    /** Follows a newer image. */
+    /** Applies a newer assignment. */
     void assign(ShardAssignment assignment, long nowMs) {
         withdrawal.onImage(assignment);
         if (offline) {
@@ -176,8 +176,8 @@ final class ShardHost implements Participation.Host {
             return;
         }
         if (assignment.leader() == around.config().brokerId()) {
-            // Who leads on, in a new epoch, keeps its log: what was appended will be committed, and is still owed an
-            // answer.
+            // A leader that continues in a new epoch keeps its log, so pending appends will be committed and still
+            // need a response.
             appendPending(nowMs);
             if (offline) {
                 return;
@@ -213,8 +213,9 @@ final class ShardHost implements Participation.Host {
     }
 
     /**
-     * Pauses appends for at most {@code maxMs}, and calls back once everything in the log is committed: then another leader can be elected
-     * without any replica having to truncate its log. Calls back with false if this broker does not lead, or stops leading.
+     * Pauses appends for at most {@code maxMs}, and calls back once the entire log is committed. Another leader can
+     * then be elected without any replica having to truncate. Calls back with false if this broker does not lead, or
+     * stops leading.
      */
     void quiesce(long maxMs, Consumer<Boolean> committed, long nowMs) {
         appendPending(nowMs);
@@ -249,8 +250,8 @@ final class ShardHost implements Participation.Host {
     }
 
     /**
-     * To be called now and then while no controller can be reached. If no follower answers either, requests that wait for a commit
-     * fail with NETWORK_EXCEPTION.
+     * Called periodically while no controller is reachable. If no follower responds either, requests that wait for a
+     * commit fail with NETWORK_EXCEPTION.
      */
     void onCutOff() {
         if (!offline && cutOff.look()) {
@@ -259,7 +260,7 @@ final class ShardHost implements Participation.Host {
     }
 
     private void logRole(ShardAssignment assignment) {
-        // A shard without entries is nothing that anybody would look for.
+        // Role changes of empty shards are of no interest to operators.
         LOG.atLevel(log.nextLsn() > 0 ? Level.INFO : Level.DEBUG)
                 .log(
                         "event=shard_role shard={} role={} leader={} epoch={} in_sync={} end={} committed={}",
@@ -310,7 +311,9 @@ final class ShardHost implements Participation.Host {
 
     // ---- produce
 
-    /** Takes a request's batches; they are appended at the end of this poll, with all others that came for this shard. */
+    /**
+     * Accepts a request's batches. They are appended at the end of this poll, together with all others for this shard.
+     */
     void append(AppendTask task, long nowMs) {
         if (offline) {
             take(task);
@@ -334,7 +337,7 @@ final class ShardHost implements Participation.Host {
         markDirty();
     }
 
-    /** The end of a poll: appends what came, commits, and answers who waited for it. */
+    /** Ends a poll: appends the pending batches, advances the commit LSN and completes the waiting requests. */
     void finish(long nowMs) {
         dirty = false;
         appendPending(nowMs);
@@ -355,7 +358,7 @@ final class ShardHost implements Participation.Host {
         }
     }
 
-    /** Appends the batches that came in this poll, also for an entry that goes behind them. */
+    /** Appends the batches that arrived in this poll. Also called before appending an entry that must follow them. */
     @Override
     public void appendPending(long nowMs) {
         if (acks.pending().isEmpty()) {
@@ -379,7 +382,7 @@ final class ShardHost implements Participation.Host {
         if (offline) {
             task.fail(Errors.KAFKA_STORAGE_ERROR, "the log of shard " + shardId + " is offline");
         } else if (task.waitForCommit() && cutOff.lasts()) {
-            task.fail(Errors.NETWORK_EXCEPTION, "this broker is cut off from the cluster");
+            task.fail(Errors.NETWORK_EXCEPTION, "this broker is isolated from the cluster");
             replica.onBatchesDropped();
         } else {
             closed.admit(task.appends(), batches);
@@ -413,21 +416,21 @@ final class ShardHost implements Participation.Host {
         }
     }
 
-    /** An entry that is no client's batch was appended. */
+    /** Called after an entry other than a client's batch was appended. */
     @Override
     public void onControlEntry() {
         flush.request();
         markDirty();
     }
 
-    /** A look for what is to be compacted; a follower's log is compacted as a leader's is. */
+    /** Returns a scan for compaction. Followers compact their logs in the same way as the leader. */
     Optional<CompactionScan> compactionScan() {
         return offline ? Optional.empty() : log.compactionScan();
     }
 
     // ---- replication
 
-    /** Answers a follower at the end of this poll, or later if it waits for entries. */
+    /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
     void serveReplica(
             ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer, long nowMs) {
         if (offline) {
@@ -438,7 +441,7 @@ final class ShardHost implements Participation.Host {
         markDirty();
     }
 
-    /** Takes note of what a follower has. */
+    /** Records a follower's position. */
     void acknowledge(ReplicaFetch fetch, long nowMs) {
         if (!offline) {
             followers.acknowledge(fetch, nowMs);
@@ -450,14 +453,14 @@ final class ShardHost implements Participation.Host {
         followers.forget(interest);
     }
 
-    /** Entries of a leader may have been appended or committed. */
+    /** Called when entries from the leader may have been appended or committed. */
     void onReplicated() {
         withdrawal.onAppended();
         flush.requestIfBehind();
         markDirty();
     }
 
-    /** The disk is full: this replica leaves the in-sync set until it has caught up again. */
+    /** Withdraws this replica from the ISR because the disk is full. It rejoins once it has caught up. */
     void onFull(long nowMs) {
         withdrawal.onFull();
         inSync.withdraw(nowMs);
@@ -465,12 +468,15 @@ final class ShardHost implements Participation.Host {
 
     // ---- durability
 
-    /** The log is durable below {@code lsn}. Flush thread. */
+    /** Reports that the log is durable below {@code lsn}. Called on the flush thread. */
     void flushed(long lsn) {
         thread.submitSurely(nowMs -> onFlushed(lsn));
     }
 
-    /** The log could not be forced: what the disk holds is unknown, so the shard goes offline. Flush thread. */
+    /**
+     * Takes the shard offline after a failed fsync, because the state of the disk is unknown. Called on the flush
+     * thread.
+     */
     void flushFailed(Exception e) {
         thread.submitSurely(nowMs -> goOffline(e));
     }
@@ -507,12 +513,12 @@ final class ShardHost implements Participation.Host {
         }
     }
 
-    /** Waits for what runs on the log in the background, after {@link #retire}. Another thread. */
+    /** Waits for the log's background jobs. Called from another thread after {@link #retire}. */
     void awaitBackgroundJobs() throws InterruptedException {
         maintenance.awaitJobs();
     }
 
-    /** The log is about to be replaced: nothing is done with it any more but to close it. */
+    /** Stops all use of the log, which is about to be closed and replaced. */
     void retire() {
         if (!offline) {
             offline = true;
@@ -542,7 +548,7 @@ final class ShardHost implements Participation.Host {
         }
     }
 
-    /** Takes the shard offline: its log can no longer be trusted, and is only closed from now on. */
+    /** Takes the shard offline. Its log can no longer be trusted, and will only be closed. */
     @Override
     public void goOffline(Exception e) {
         if (offline) {

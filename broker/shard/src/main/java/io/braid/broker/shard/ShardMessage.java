@@ -1,12 +1,12 @@
 package io.braid.broker.shard;
 
-/** Something for the shard thread to do. */
+/** A task for the shard thread. */
 @FunctionalInterface
 interface ShardMessage {
     /**
      * Runs on the shard thread; must not block.
      *
-     * @param nowMs wall-clock milliseconds
+     * @param nowMs the wall-clock time in milliseconds
      */
     void run(long nowMs);
 }

@@ -17,10 +17,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What clients may read of one shard: snapshots of its partitions, which other threads read from later, and the interests that
- * fetchers leave with them. A shard that is offline has resigned its roles, and so refuses all reads.
+ * The client read path of one shard. It takes partition snapshots, which other threads read from later, and registers
+ * the interests of fetchers. An offline shard has resigned its roles and so rejects all reads.
  *
- * <p>Owned by the shard thread, or by who is in its place ({@link ShardThread#runHere}), so nothing here may touch a disk. Offsets are those of partitions.
+ * <p>Owned by the shard thread or by a thread that runs in its place ({@link ShardThread#runHere}), so it must not
+ * access the disk. All offsets are partition offsets.
  */
 final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final int shardId;
@@ -28,7 +29,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final ShardReplica replica;
     private final FetchNotifier news;
 
-    /** Only for as long as somebody reads by them: they may keep a second copy of the table. */
+    /** Held weakly, only while a reader uses it, because it may retain a second copy of the partition table. */
     private WeakReference<LogStarts> starts = new WeakReference<>(null);
 
     private long startsTakenBelow;
@@ -98,7 +99,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         return marks;
     }
 
-    /** What tells whether records from an LSN on count. */
+    /** Returns the log start offsets needed to filter the records from an LSN on. */
     private LogStarts startsFrom(long lsn) {
         long takenBelow = replica.logStartsTakenBelow();
         if (lsn >= takenBelow) {
@@ -138,11 +139,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     /**
-     * The state of one partition for a reader; with {@code interest} the fetcher stays registered for news of it, unless the answer
-     * is an error.
+     * Captures the state of one partition for a reader. Unless the result is an error, {@code interest} stays
+     * registered for updates.
      *
-     * @param clientLeaderEpoch -1 when the client names none
-     * @param fromFollower whether a follower may answer, with what it knows to be committed (KIP-392)
+     * @param clientLeaderEpoch the client's leader epoch, or -1 if it sent none
+     * @param fromFollower whether a follower may serve the records that it knows to be committed (KIP-392)
      * @param interest null for a reader that does not wait
      */
     private PartitionSnapshot snapshot(

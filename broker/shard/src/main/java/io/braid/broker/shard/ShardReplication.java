@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The shards of this broker as replication sees them: those that it leads answer fetches, those that it follows take answers, and a
- * log can be replaced by a copy.
+ * The replication interface of this broker's shards. Led shards serve fetches, followed shards apply responses, and a
+ * log can be replaced with a snapshot.
  *
- * <p>Thread-safe; each piece of work runs on the thread of its shard.
+ * <p>Thread-safe; all work runs on the thread of its shard.
  */
 public final class ShardReplication {
     private final LogDirectories directories;
@@ -31,15 +31,17 @@ public final class ShardReplication {
         this.assigned = assigned;
     }
 
-    // ---- a leader and its followers
+    // ---- leader side
 
     /**
-     * Answers a follower as soon as there are entries, an error or a divergence. Any thread.
+     * Responds to a follower as soon as there are entries, an error or a divergence. Any thread.
      *
-     * @param interest hears meanwhile of what is committed, first of what is committed by now. Of two fetches with one interest the later one takes the place of the one
-     *     that waits, which is then never answered. Null: the answer comes at once, also without entries
-     * @param reads runs the read of the entries, which blocks when they are cold
-     * @param answer called at most once, on the shard thread or by {@code reads}; owns the entries; must not block
+     * @param interest is notified of the commit LSN while the fetch waits, starting with the current one. A later
+     *     fetch with the same interest replaces the waiting one, which then gets no response. If null, the response is
+     *     immediate, even without entries
+     * @param reads runs the read of the entries, which blocks if they are cold
+     * @param answer called at most once, on the shard thread or by {@code reads}; takes ownership of the entries
+     *     and must not block
      */
     public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer) {
         if (!shards.tell(fetch, (host, nowMs) -> host.serveReplica(fetch, interest, reads, answer, nowMs))) {
@@ -58,22 +60,28 @@ public final class ShardReplication {
     }
 
     /**
-     * Takes note of what a follower has, as its fetch says; there is no answer. Any thread.
+     * Records the follower's position from its fetch, without responding. Any thread.
      *
-     * @return false if the shard's thread is too busy to take it, or the shard is not here
+     * @return false if the shard's queue is full or the shard is not on this broker
      */
     public boolean acknowledge(ReplicaFetch fetch) {
         return shards.tell(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs));
     }
 
-    /** A fetch that waits with this interest is given up; one that is being answered still comes. Any thread. */
+    /**
+     * Cancels the waiting fetch with this interest. A response that is already in progress is still delivered. Any
+     * thread.
+     */
     public void forget(int shardId, ReplicaInterest interest) {
         shards.tell(shardId, (host, nowMs) -> host.forget(interest));
     }
 
-    // ---- a follower and its leader
+    // ---- follower side
 
-    /** Where this broker goes on to follow the shard. Any thread; {@code position} is called once, on the shard thread. */
+    /**
+     * Reports this broker's fetch position for the shard. Any thread; {@code position} is called once, on the shard
+     * thread.
+     */
     public void position(int shardId, Consumer<FollowerPosition> position) {
         if (!shards.tell(
                 shardId, (host, nowMs) -> position.accept(host.following().position()))) {
@@ -82,10 +90,11 @@ public final class ShardReplication {
     }
 
     /**
-     * Takes a leader's answer: truncates or appends, and notes what is committed. Any thread; answers of one shard in their order.
-     * Owns the entries.
+     * Applies a leader's response: truncates or appends, and records the commit LSN. Takes ownership of the entries.
+     * Any thread, but the responses for one shard must be passed in order.
      *
-     * @param position where to go on, also when the answer did not fit and was dropped; called once, on the shard thread
+     * @param position receives the next fetch position, even if the response was dropped; called once, on the shard
+     *     thread
      */
     public void apply(ReplicaAnswer answer, Consumer<FollowerPosition> position) {
         if (!shards.tell(
@@ -96,10 +105,10 @@ public final class ShardReplication {
         }
     }
 
-    // ---- copies of logs
+    // ---- snapshots
 
     /**
-     * Begins to copy another replica's log in the place of a shard's own, or goes on with that. The own log stays in use until
+     * Starts or resumes copying another replica's log. The shard's current log stays in use until
      * {@link #finishInstall}. Blocks.
      */
     public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException {
@@ -107,10 +116,10 @@ public final class ShardReplication {
     }
 
     /**
-     * Puts a complete copy in the place of the shard's log and opens it. Until then the shard answers as one that is not here;
-     * afterwards it has the role that the newest image says. Blocks; not on a shard thread.
+     * Replaces the shard's log with a completed copy and opens it. The shard appears absent during the call, and
+     * afterward has the role from the latest image. Blocks, and must not be called on a shard thread.
      *
-     * @throws IOException the copy could not be put in place, or not be opened; the old log is in use again if it still can be
+     * @throws IOException if the copy could not be installed or opened; the old log is used again if possible
      */
     public void finishInstall(int shardId, SnapshotInstall install) throws IOException {
         assigned.replaceLog(shardId, install);

@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The duty cycle of a set of shards: take messages, let the shards append what they staged, see to timers.
+ * The duty cycle of a set of shards: process messages, let the shards append their staged batches, and run timers.
  *
- * <p>Others enter by {@link #submit}; {@link #poll} is the whole cycle and may be driven by hand in a test. An idle thread
- * parks; it does not spin. While it is parked, another thread may take its place for a moment: {@link #runHere}.
+ * <p>Other threads enter through {@link #submit}. {@link #poll} is one complete cycle, which a test can drive manually.
+ * An idle thread parks rather than spins. While it is parked, another thread may briefly run in its place; see
+ * {@link #runHere}.
  */
 final class ShardThread implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
@@ -26,12 +27,12 @@ final class ShardThread implements Runnable {
     private final ManyToOneConcurrentArrayQueue<ShardMessage> inbox =
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
     private final ArrayDeque<ShardMessage> own =
-            new ArrayDeque<>(); // of this thread for itself, when the inbox was full
+            new ArrayDeque<>(); // Messages from this thread to itself that overflowed the inbox.
     private final List<ShardHost> hosts = new ArrayList<>();
     private final List<ShardHost> dirty = new ArrayList<>();
     private final LongSupplier clockMs;
     private final Thread thread;
-    /** Who holds it owns the shards: the thread, but for the times when it is parked. */
+    /** The holder of this lock owns the shards. The thread holds it except while it is parked. */
     private final ReentrantLock ownership = new ReentrantLock();
 
     private volatile boolean parked;
@@ -49,7 +50,10 @@ final class ShardThread implements Runnable {
         thread.start();
     }
 
-    /** Any thread. False when the inbox is full or the thread ends: the message will not run. */
+    /**
+     * Submits a message from any thread. Returns false, and does not run it, if the inbox is full or the thread has
+     * stopped.
+     */
     boolean submit(ShardMessage message) {
         if (!leave(message)) {
             return false;
@@ -59,19 +63,19 @@ final class ShardThread implements Runnable {
     }
 
     /**
-     * As {@link #submit}, for what can wait: an idle thread goes on resting, until there is another message or a timer is due. Who finds that it cannot
-     * wait after all calls {@link #wake}.
+     * Submits a message without waking an idle thread, which runs it with the next message or timer. A caller that then
+     * finds the message urgent calls {@link #wake}.
      */
     boolean leave(ShardMessage message) {
         return !ended && inbox.offer(message);
     }
 
     /**
-     * Runs a task on the calling thread, in the place of this one, if that is idle and has no messages. Waking it and being woken by it costs more
-     * than a short task does. Never waits. Any thread.
+     * Runs a task on the calling thread if the shard thread is idle and has no messages, because two thread wakeups
+     * cost more than a short task. Never waits. Any thread.
      *
-     * @param task is quick, touches no disk, and leaves nothing for the end of a poll
-     * @return false when the task has not run, and has to be submitted
+     * @param task must be short, must not access the disk, and must leave no work for the end of a poll
+     * @return false if the task did not run and must be submitted
      */
     boolean runHere(Runnable task) {
         if (!parked || ownership.isHeldByCurrentThread() || !ownership.tryLock()) {
@@ -88,7 +92,7 @@ final class ShardThread implements Runnable {
         }
     }
 
-    /** Has the thread look at its messages. Any thread. */
+    /** Wakes the thread to process its messages. Any thread. */
     void wake() {
         if (parked) {
             LockSupport.unpark(thread);
@@ -96,8 +100,9 @@ final class ShardThread implements Runnable {
     }
 
     /**
-     * As {@link #submit}, but for what must not get lost: waits while the inbox is full, or if this is the thread itself, keeps the
-     * message beside it. Not on another shard's thread. The message does not run when the thread has ended.
+     * Submits a message that must not be dropped. If the inbox is full, the call waits or, on this thread itself, uses
+     * an overflow queue. Must not be called on another shard thread. The message does not run if the thread has
+     * stopped.
      */
     void submitSurely(ShardMessage message) {
         while (!submit(message) && running) {
@@ -109,39 +114,39 @@ final class ShardThread implements Runnable {
         }
     }
 
-    /** Messages that wait; any thread. */
+    /** Returns the number of queued messages. Any thread. */
     int queueDepth() {
         return inbox.size();
     }
 
-    /** Adopts a shard. Shard thread. */
+    /** Adds a shard. Shard thread. */
     void add(ShardHost host) {
         hosts.add(host);
     }
 
-    /** Lets go of a shard. Shard thread. */
+    /** Removes a shard. Shard thread. */
     void remove(ShardHost host) {
         hosts.remove(host);
     }
 
-    /** The host has work that must be finished before this poll ends. Shard thread. */
+    /** Marks a host as having work to finish before this poll ends. Shard thread. */
     void markDirty(ShardHost host) {
         dirty.add(host);
     }
 
     @Override
     public void run() {
-        ownership.lock(); // for good, once the thread has ended
+        ownership.lock(); // Held permanently once the thread has exited.
         while (running) {
             if (poll(clockMs.getAsLong()) == 0) {
                 park();
             }
         }
         ended = true;
-        while (poll(clockMs.getAsLong()) > 0) {} // some hold buffers that they release
+        while (poll(clockMs.getAsLong()) > 0) {} // Some messages hold buffers that they must release.
     }
 
-    /** One duty cycle; returns the number of messages taken. */
+    /** Runs one duty cycle and returns the number of messages processed. */
     int poll(long nowMs) {
         int taken = 0;
         ShardMessage message;
@@ -166,7 +171,7 @@ final class ShardThread implements Runnable {
         return own.isEmpty() ? inbox.poll() : own.poll();
     }
 
-    /** Ends the loop after the messages already submitted. Any other thread. */
+    /** Stops the loop after the messages that are already queued. Must be called from another thread. */
     void stop() {
         running = false;
         LockSupport.unpark(thread);
@@ -181,7 +186,7 @@ final class ShardThread implements Runnable {
         try {
             message.run(nowMs);
         } catch (RuntimeException e) {
-            // A host confines its own faults; what arrives here has no shard to blame.
+            // Each host handles its own failures, so this one cannot be attributed to a shard.
             LOG.error("event=shard_message_failed", e);
         }
     }

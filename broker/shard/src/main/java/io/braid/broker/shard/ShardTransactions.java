@@ -10,12 +10,16 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The way of the transactions' coordinator to the shards that this broker leads. Thread-safe. */
+/** Gives the transaction coordinator access to the shards that this broker leads. Thread-safe. */
 public final class ShardTransactions implements TransactionalShards {
     private final OpenShards open;
     private final ToIntFunction<Uuid> minInSyncReplicas;
 
-    /** @param minInSyncReplicas of a topic as it is configured now; cheap */
+    /**
+     * Creates the adapter.
+     *
+     * @param minInSyncReplicas returns the current setting of a topic; must be cheap
+     */
     public ShardTransactions(Shards shards, ToIntFunction<Uuid> minInSyncReplicas) {
         this.open = shards.open();
         this.minInSyncReplicas = minInSyncReplicas;

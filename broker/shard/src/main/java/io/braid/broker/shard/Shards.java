@@ -35,11 +35,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The shards of this broker: the door for request handlers, and for whoever opens, looks after and closes them as a whole. Replication
- * has a door of its own, {@link #replication}.
+ * The shards of this broker. This is the entry point for request handlers and for the code that opens, maintains and
+ * closes the shards. Replication uses a separate interface, {@link #replication}.
  *
- * <p>Request handlers submit work here from any thread; each piece runs on the thread of its shard. The cluster image is
- * applied by one thread at a time ({@link #apply}): it opens logs, hands leadership to hosts and ends deleted topics.
+ * <p>Handlers submit work from any thread, and it runs on the thread of its shard. One thread at a time applies the
+ * metadata image ({@link #apply}), which opens logs, assigns leadership to hosts and removes deleted topics.
  */
 public final class Shards implements ShardLooks, AutoCloseable {
     private static final long LONGEST_QUIET_MS = 1000;
@@ -53,7 +53,11 @@ public final class Shards implements ShardLooks, AutoCloseable {
     private final PartitionBudget partitionBudget = new PartitionBudget();
     private volatile TransactionJoins transactions = Shards::withoutTransactions;
 
-    /** @param proposer the way to the controllers; used on shard threads */
+    /**
+     * Creates the shards and starts their threads.
+     *
+     * @param proposer submits ISR changes to the controllers; called on shard threads
+     */
     public Shards(
             ReplicaConfig replicaConfig,
             LogDirectories directories,
@@ -71,12 +75,12 @@ public final class Shards implements ShardLooks, AutoCloseable {
         open.start();
     }
 
-    /** The limit on partitions with data, for all shards together. */
+    /** Returns the limit on partitions with data, across all shards. */
     public PartitionBudget partitionBudget() {
         return partitionBudget;
     }
 
-    /** The shards as replication sees them. */
+    /** Returns the replication interface. */
     public ShardReplication replication() {
         return replication;
     }
@@ -89,7 +93,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
         return transactions.join(request);
     }
 
-    /** This broker has no coordinator of transactions, and knows no other. */
+    /** Rejects joins on a broker that has no access to a transaction coordinator. */
     private static CompletableFuture<Joined> withoutTransactions(Join request) {
         return CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_TXN_STATE));
     }
@@ -97,17 +101,17 @@ public final class Shards implements ShardLooks, AutoCloseable {
     // ---- life cycle
 
     /**
-     * Opens and recovers every shard that has files here, several at a time. Blocks until all are open.
+     * Opens and recovers all shards on disk in parallel. Blocks until all are open.
      *
-     * @throws IOException one of them cannot be opened at all
+     * @throws IOException if a shard cannot be opened
      */
     public void recover() throws IOException {
         open.recover();
     }
 
     /**
-     * Looks at the log directories and takes the shards of one that has failed offline; for one background thread, about every
-     * second.
+     * Checks the log directories and takes the shards of failed ones offline. One background thread calls this about
+     * once per second.
      */
     public void pollDirectories() {
         for (int id : directories.pollSpace()) {
@@ -116,22 +120,25 @@ public final class Shards implements ShardLooks, AutoCloseable {
         offline.tick(System.currentTimeMillis());
     }
 
-    /** Who is told whom to follow; to be set before the first image is applied. */
+    /** Sets the listener for changes of the followed leader. Must be called before the first image is applied. */
     public void onFollowing(FollowListener listener) {
         following.listener(listener);
     }
 
-    /** Whom shards ask before they take the first batch of a transaction; to be set before {@link #recover}. */
+    /**
+     * Sets the coordinator that shards contact before they accept the first batch of a transaction. Must be called
+     * before {@link #recover}.
+     */
     public void onTransactions(TransactionJoins joins) {
         transactions = joins;
     }
 
-    /** Follows a new cluster image. One caller at a time; opening a log may block it. */
+    /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
     public void apply(ClusterImage image) {
         assigned.apply(image);
     }
 
-    /** Ends the data of topics that are gone in every shard that has some of it, and the waits of those who fetch from them. */
+    /** Removes the data of deleted topics from all shards, and wakes the fetches that wait for them. */
     public void deleteTopics(Set<Uuid> topicIds) {
         open.tellAll((host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
     }
@@ -144,24 +151,24 @@ public final class Shards implements ShardLooks, AutoCloseable {
     }
 
     /**
-     * Looks for data past its retention in every shard, in the background, and moves the log starts that are found. A call
-     * while the last one is still at work in a shard skips that shard.
+     * Scans every shard for expired data in the background and moves the log start offsets. Skips shards in which the
+     * previous scan is still running.
      */
     public void retain(RetentionPolicy policy) {
         open.tellAll((host, nowMs) -> host.deletions().retain(policy, nowMs));
     }
 
     /**
-     * Asks a shard for a look for what is to be compacted, see {@link SharedLog#compactionScan}; false when the shard is not here.
-     * Any thread.
+     * Requests a compaction scan of a shard; see {@link SharedLog#compactionScan}. Returns false if the shard is not on
+     * this broker. Any thread.
      *
-     * @param answer called once, on the shard's thread
+     * @param answer called once, on the shard thread
      */
     public boolean compactionScan(int shardId, Consumer<Optional<CompactionScan>> answer) {
         return open.tell(shardId, (host, nowMs) -> answer.accept(host.compactionScan()));
     }
 
-    /** Hands a shard what a look at it has done. Any thread. */
+    /** Passes the result of a compaction to its shard. Any thread. */
     public void onCompacted(int shardId, CompactionResult result) {
         ShardHost host = open.find(shardId);
         if (host != null) {
@@ -169,11 +176,12 @@ public final class Shards implements ShardLooks, AutoCloseable {
         }
     }
 
-    // ---- topics that are empty
+    // ---- empty topics
 
     /**
-     * For topics with partitions in a shard: where these end, added up, or -1 when one has records. As long as the sum stays the same, nothing
-     * was written. Any thread; empty when the shard is not here.
+     * Returns, for each topic, the sum of the end offsets of its partitions in the shard, or -1 if one of them has
+     * records. An unchanged sum means that nothing was written. The result is empty if the shard is not on this broker.
+     * Any thread.
      */
     public CompletableFuture<long[]> ends(int shardId, List<Uuid> topics) {
         CompletableFuture<long[]> answer = new CompletableFuture<>();
@@ -193,12 +201,13 @@ public final class Shards implements ShardLooks, AutoCloseable {
     }
 
     /**
-     * Has the leader of a shard take no more writes for a topic that is empty there, until {@link #openAgain}, or another leader of this shard or of
-     * the decider's. Any thread.
+     * Makes the leader of a shard reject writes for a topic that is empty there, until {@link #openAgain} is called or
+     * the leader of this shard or of the deletion owner's shard changes. Any thread.
      *
-     * @param decider who deletes the topic or opens it again
-     * @param due whether it has been empty for long enough, given what {@link #ends} says; called on the shard's thread
-     * @return the leader's epoch, or -1 if the topic is not closed
+     * @param decider the owner of the deletion, which deletes or reopens the topic
+     * @param due tests, given the result of {@link #ends}, whether the topic has been empty for long enough; called
+     *     on the shard thread
+     * @return the leader epoch, or -1 if the topic was not closed
      */
     public CompletableFuture<Integer> closeEmpty(
             int shardId, Uuid topic, Decider decider, LongPredicate due, Supplier<ClusterImage> image) {
@@ -210,13 +219,16 @@ public final class Shards implements ShardLooks, AutoCloseable {
         return answer;
     }
 
-    /** Undoes {@link #closeEmpty} of the same decider. False when the shard's queue is full. Any thread. */
+    /** Undoes a {@link #closeEmpty} by the same owner. Returns false if the shard's queue is full. Any thread. */
     public boolean openAgain(int shardId, Uuid topic, Decider decider) {
         return open.find(shardId) == null
                 || open.tell(shardId, (host, nowMs) -> host.closed().open(topic, decider, nowMs));
     }
 
-    /** Opens what nobody decides about any more, and says whether anything is still closed; to be called now and then while there is. */
+    /**
+     * Reopens the topics whose deletion attempts have ended, and returns whether any topic is still closed. Must be
+     * called periodically until none is.
+     */
     public CompletableFuture<Boolean> sweepClosed(ClusterImage image) {
         List<CompletableFuture<Boolean>> left = new ArrayList<>();
         for (int id : ids()) {
@@ -235,12 +247,12 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     // ---- requests
 
-    /** True when this broker takes writes for the shard in that leader epoch. Any thread. */
+    /** Returns whether this broker accepts writes for the shard in that leader epoch. Any thread. */
     public boolean acceptsWrites(int shardId, int leaderEpoch) {
         return assigned.acceptsWrites(shardId, leaderEpoch);
     }
 
-    /** Appends the task's batches; its {@code onDone} runs once they have their answers. Any thread. */
+    /** Appends the task's batches, and runs its {@code onDone} once they all have results. Any thread. */
     public void append(int shardId, AppendTask task) {
         ShardHost host = open.find(shardId);
         if (host == null) {
@@ -252,11 +264,11 @@ public final class Shards implements ShardLooks, AutoCloseable {
     }
 
     /**
-     * Has shards that this broker leads take no appends, which wait, until {@link #resume} or another leader, and at most for a second: who is
-     * elected meanwhile finds that nobody has more than was committed. Any thread.
+     * Holds appends to shards that this broker leads until {@link #resume} or a leader change, for at most one second.
+     * A leader that is elected meanwhile finds no replica with uncommitted entries. Any thread.
      *
-     * @param maxWaitMs for what is under way
-     * @return those that have everything committed
+     * @param maxWaitMs the maximum time to wait for appends in flight
+     * @return the shards whose logs are fully committed
      */
     public CompletableFuture<List<Integer>> quiesce(List<Integer> shardIds, long maxWaitMs) {
         Queue<Integer> quiet = new ConcurrentLinkedQueue<>();
@@ -279,22 +291,24 @@ public final class Shards implements ShardLooks, AutoCloseable {
     }
 
     /**
-     * To be called every half a second or so while the controllers are out of reach: appends that nobody helps to commit are answered with
-     * NETWORK_EXCEPTION, since another broker may lead those shards by now. They may still be committed, as after a time-out. Any thread.
+     * Called about twice per second while the controllers are unreachable. Appends that no follower acknowledges fail
+     * with NETWORK_EXCEPTION, because another broker may already lead those shards. As after a timeout, they may still
+     * be committed. Any thread.
      */
     public void onCutOff() {
         open.tellAll((host, nowMs) -> host.onCutOff());
     }
 
-    /** Has shards take appends again. Any thread. */
+    /** Resumes appends to the shards. Any thread. */
     public void resume(List<Integer> shardIds) {
         shardIds.forEach(id -> open.tell(id, (host, nowMs) -> host.resume(nowMs)));
     }
 
     /**
-     * Looks at partitions of one shard on its thread, then runs {@code onDone} there. Any thread.
+     * Reads the partition state of one shard on its thread, then runs {@code onDone} there. Any thread.
      *
-     * @param look given the host's partitions; not run when the shard is not here or its queue is full
+     * @param look receives the host's partitions; does not run if the shard is not on this broker or its queue is
+     *     full
      */
     @Override
     public void look(int shardId, ShardLook look, Runnable onDone) {
@@ -313,8 +327,8 @@ public final class Shards implements ShardLooks, AutoCloseable {
     }
 
     /**
-     * As {@link #look}, for a look at a few partitions: if the shard's thread is idle, the caller looks in its place, and {@code onDone} has run
-     * when this returns. Any thread.
+     * Like {@link #look}, for a small number of partitions. If the shard thread is idle, the read runs on the calling
+     * thread, and {@code onDone} has run when this method returns. Any thread.
      */
     @Override
     public void glance(int shardId, ShardLook look, Runnable onDone) {
@@ -326,7 +340,9 @@ public final class Shards implements ShardLooks, AutoCloseable {
         }
     }
 
-    /** Moves a partition's log start (DeleteRecords, retention); -1 means the high watermark. Any thread. */
+    /**
+     * Moves a partition's log start offset, for DeleteRecords or retention; -1 means the high watermark. Any thread.
+     */
     public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartAnswer answer) {
         boolean submitted = open.tell(shardId, (host, nowMs) -> host.deletions()
                 .moveLogStart(topicId, partition, newLogStart, nowMs, answer));
@@ -337,30 +353,30 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     // ---- inspection
 
-    /** Reads the shard's log on its thread; false when the shard is not here. Any thread. */
+    /** Reads the shard's log on its thread. Returns false if the shard is not on this broker. Any thread. */
     public boolean inspect(int shardId, Consumer<SharedLog> inspection) {
         return open.tell(shardId, (host, nowMs) -> inspection.accept(host.log()));
     }
 
     /**
-     * Runs a task on the shard's thread, with the time in ms, behind everything submitted before; false when the shard is not
-     * here or its queue is full. Any thread.
+     * Runs a task on the shard's thread, after all previously submitted work, and passes it the time in milliseconds.
+     * Returns false if the shard is not on this broker or its queue is full. Any thread.
      */
     public boolean run(int shardId, LongConsumer task) {
         return open.tell(shardId, (host, nowMs) -> task.accept(nowMs));
     }
 
     /**
-     * Runs a task on the thread that the shard has or had here, whether it is here or not, unless the threads have ended. Not on another shard's
-     * thread; blocks while its queue is full.
+     * Runs a task on the shard's thread even if the shard is not on this broker, unless the threads have stopped.
+     * Blocks while the queue is full, and must not be called on another shard thread.
      */
     public void runSurely(int shardId, LongConsumer task) {
         open.threadOf(shardId).submitSurely(task::accept);
     }
 
     /**
-     * What is here of every shard, by id; a shard whose queue is full is left out. Any thread; completes on a shard's thread,
-     * or at once.
+     * Returns the status of every shard, sorted by id, omitting shards whose queue is full. Any thread; the future
+     * completes on a shard thread or immediately.
      */
     public CompletableFuture<List<ShardStatus>> statuses() {
         List<CompletableFuture<Optional<ShardStatus>>> asked = new ArrayList<>();
@@ -376,22 +392,22 @@ public final class Shards implements ShardLooks, AutoCloseable {
                         asked.stream().flatMap(one -> one.join().stream()).toList());
     }
 
-    /** Ids of the shards whose logs are open. Any thread. */
+    /** Returns the ids of the shards whose logs are open. Any thread. */
     public List<Integer> ids() {
         return open.ids();
     }
 
-    /** How many threads run the shards. */
+    /** Returns the number of shard threads. */
     public int threadCount() {
         return open.threadCount();
     }
 
-    /** Messages that wait for one of the threads. Any thread. */
+    /** Returns the number of queued messages for one thread. Any thread. */
     public int queueDepth(int thread) {
         return open.queueDepth(thread);
     }
 
-    /** Forces that wait. Any thread. */
+    /** Returns the number of queued fsync requests. Any thread. */
     public int flushQueueDepth() {
         return open.flushQueueDepth();
     }
@@ -401,12 +417,15 @@ public final class Shards implements ShardLooks, AutoCloseable {
         open.drain();
     }
 
-    /** Runs {@code sum} over every open log on its own thread and hands the total to {@code done}. Any thread. */
+    /** Applies {@code sum} to every open log on its shard thread and passes the total to {@code done}. Any thread. */
     public void total(ToLongFunction<SharedLog> sum, LongConsumer done) {
         fold(sum, Long::sum, done);
     }
 
-    /** Runs {@code value} over every open log on its own thread, and hands what the values come to, from 0, to {@code done}. Any thread. */
+    /**
+     * Applies {@code value} to every open log on its shard thread, folds the results starting from 0, and passes the
+     * result to {@code done}. Any thread.
+     */
     public void fold(ToLongFunction<SharedLog> value, LongBinaryOperator fold, LongConsumer done) {
         List<ShardHost> all = open.all();
         var left = new java.util.concurrent.atomic.AtomicInteger(all.size());
@@ -432,18 +451,22 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     /** The state of partitions. */
     public interface Snapshots {
-        /** As the leader knows it; an error when this broker does not lead the shard. */
+        /** Returns the leader's state of a partition, or an error if this broker does not lead the shard. */
         PartitionSnapshot of(Uuid topicId, int partition, int clientLeaderEpoch, FetchInterest interest);
 
-        /** As the leader or a follower knows it (KIP-392). With {@code interest} the fetcher stays registered for news. */
+        /**
+         * Returns the state of a partition on the leader or a follower (KIP-392). A non-null {@code interest} stays
+         * registered for updates.
+         */
         PartitionSnapshot readable(Uuid topicId, int partition, int clientLeaderEpoch, FetchInterest interest);
 
         /**
-         * All of the shard's log as its leader knows it. With {@code interest} the fetcher stays registered for whatever is committed.
+         * Returns the leader's state of the shard's entire log. A non-null {@code interest} stays registered for all
+         * commits.
          *
-         * @param topicId of the view that shows it
-         * @param fromOffset of the log; nothing before it will be read
-         * @param reading makes what is to be read of it
+         * @param topicId the id of the view that reads the log
+         * @param fromOffset the lowest log offset that will be read
+         * @param reading creates the readable records from the log
          */
         PartitionSnapshot whole(
                 Uuid topicId,
@@ -452,20 +475,20 @@ public final class Shards implements ShardLooks, AutoCloseable {
                 Function<WholeLog, ReadableRecords> reading,
                 FetchInterest interest);
 
-        /** All partitions of the shard that an open transaction holds up. */
+        /** Returns all partitions of the shard that an open transaction blocks. */
         List<HeldPartition> held();
 
-        /** Who has written to a partition; empty while nobody has. */
+        /** Returns the producers that have written to a partition, or empty if it has no data. */
         Optional<PartitionProducers> producers(Uuid topicId, int partition);
     }
 
-    /** Forgets a fetcher's interest. */
+    /** Removes a fetcher's interest. */
     @FunctionalInterface
     public interface InterestRemoval {
         void remove(Uuid topicId, int partition, FetchInterest interest);
     }
 
-    /** Hears the outcome of moving a log start: the new one, or why not. Called on any thread. */
+    /** Receives the new log start offset, or the error that prevented the move. Called on any thread. */
     @FunctionalInterface
     public interface LogStartAnswer {
         void answer(Errors error, long logStartOffset);

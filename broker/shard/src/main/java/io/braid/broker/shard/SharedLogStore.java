@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
-/** The replica core's store on a real shared log. Owned by the shard thread. */
+/** Implements the replica core's store on a real shared log. Owned by the shard thread. */
 final class SharedLogStore implements ShardStore {
     private final SharedLog log;
 

@@ -4,10 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The clock of shard threads and coordinators: milliseconds since 1970 that never go back and never stand still. Thread-safe.
+ * The clock of shard threads and coordinators: milliseconds since 1970 that never go backward and never stop.
+ * Thread-safe.
  *
- * <p>It follows the wall clock. When the wall clock is set back, this clock runs at 90% speed until the wall clock catches up, so
- * pending timeouts still fire. It is ahead of the wall clock during that time: do not use it to judge the age of records.
+ * <p>It follows the wall clock. When the wall clock is set back, this clock runs at 90% speed until the wall clock
+ * catches up, so pending timeouts still fire. It is ahead of the wall clock during that time: do not use it to judge
+ * the age of records.
  */
 public final class SteadyClock {
     /** Shared by all threads, so that a deadline that one thread computes is valid on another. */

@@ -3,9 +3,10 @@ package io.braid.broker.shard;
 import java.util.Objects;
 
 /**
- * Who writes the transactional batches of a request. Immutable.
+ * The producer of the transactional batches in a request. Immutable.
  *
- * @param announced the client has told the coordinator where it writes (AddPartitionsToTxn); newer ones just write
+ * @param announced whether the client registers its partitions with the coordinator (AddPartitionsToTxn); newer
+ *     clients write without doing so
  */
 public record TransactionalWriter(String transactionalId, long producerId, short producerEpoch, boolean announced) {
     public TransactionalWriter {

@@ -30,8 +30,8 @@ public final class ViewMark {
         /**
          * Searches one range.
          *
-         * @param from -1 for the first search, which covers the whole log
-         * @return -1 if the range has no such record
+         * @param from the start of the range, or -1 for the first search, which covers the entire log
+         * @return the end offset, or -1 if the range has no such record
          */
         long lastEnd(long from, long limit) throws IOException;
     }
@@ -69,7 +69,7 @@ public final class ViewMark {
         this.unknownBelow = unknownBelow;
     }
 
-    /** Clients may have been given any end offset up to this one before the mark was created. */
+    /** Returns the highest end offset that clients may have received before the mark was created. */
     public long unknownBelow() {
         return unknownBelow;
     }

@@ -12,7 +12,12 @@ public final class ViewMarks {
     private final Map<Uuid, ViewMark> marks = new LinkedHashMap<>(16, 0.75f, true);
     private long unknownBelow;
 
-    /** @param epochStartOffset the first offset of the leader epoch; earlier leaders may have reported end offsets up to it */
+    /**
+     * Creates an empty cache.
+     *
+     * @param epochStartOffset the first offset of the leader epoch; earlier leaders may have reported end offsets
+     *     up to it
+     */
     public ViewMarks(long epochStartOffset) {
         this.unknownBelow = epochStartOffset;
     }

@@ -4,14 +4,14 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Answers that wait until the log is committed, or durable, up to an LSN. Owned by the shard thread. */
+/** Responses that wait until the log is committed or durable up to an LSN. Owned by the shard thread. */
 final class WaitingAcks {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long earliestDeadlineMs = Long.MAX_VALUE;
 
-    /** What is to be answered. */
+    /** A pending response. */
     interface Ack {
-        /** The LSN was reached. */
+        /** Called when the LSN is reached. */
         void reached();
 
         void failed(Errors error);
@@ -19,7 +19,9 @@ final class WaitingAcks {
 
     private record Waiting(long lsn, long deadlineMs, Ack ack) {}
 
-    /** LSNs must not go back from one call to the next by more than answers may be late. */
+    /**
+     * Adds a response. Responses complete in insertion order, so one with a lower LSN than its predecessor is delayed.
+     */
     void add(long lsn, long deadlineMs, Ack ack) {
         waiting.add(new Waiting(lsn, deadlineMs, ack));
         earliestDeadlineMs = Math.min(earliestDeadlineMs, deadlineMs);
@@ -35,14 +37,14 @@ final class WaitingAcks {
         }
     }
 
-    /** Gives up on those whose time is over. */
+    /** Fails the responses whose deadlines have passed. */
     void expire(long nowMs) {
         if (nowMs >= earliestDeadlineMs) {
             failThoseDue(nowMs, Errors.REQUEST_TIMED_OUT);
         }
     }
 
-    /** Gives up on those that do not wait for as long as it takes. */
+    /** Fails all responses that have a deadline. */
     void giveUp(Errors error) {
         failThoseDue(Long.MAX_VALUE - 1, error);
     }

@@ -6,11 +6,12 @@ import io.braid.log.read.OrderedLog;
 import io.braid.log.table.EpochTable;
 
 /**
- * All of a shard's log as it was at one moment, whatever topics are in it. Immutable; any thread.
+ * A snapshot of a shard's entire log, across all topics. Immutable and usable from any thread.
  *
- * @param epochs where leader epochs begin
- * @param decided whether no transaction was open or had been aborted: then all that is committed to the log counts
- * @param starts records of partitions before these do not count
+ * @param epochs the start of each leader epoch
+ * @param decided whether there were no open or aborted transactions, in which case all committed entries are
+ *     visible
+ * @param starts the log start offsets, below which records are not visible
  * @param marks the views' cached scan results; the only mutable component
  */
 public record WholeLog(
@@ -19,17 +20,20 @@ public record WholeLog(
         return entries.offsets();
     }
 
-    /** Lowest offset of which anything may be left. */
+    /** Returns the lowest offset that may still have data. */
     public long startOffset() {
         return offsets().of(entries.firstLsn());
     }
 
-    /** First offset behind the log. */
+    /** Returns the offset after the last entry. */
     public long endOffset() {
         return offsets().of(entries.nextLsn());
     }
 
-    /** The leader epoch in which the record at an offset was appended; that of the first one for what is before it. */
+    /**
+     * Returns the leader epoch in which the record at an offset was appended, or the first record's epoch for an
+     * earlier offset.
+     */
     public int epochAt(long offset) {
         return Math.max(0, epochs.epochAt(offsets().lsn(offset)));
     }

@@ -1,11 +1,12 @@
 /**
- * The shards on one broker: the threads, logs and messages around the core that decides, which is
+ * The shards on one broker: the threads, logs and messages around the replica core,
  * {@link io.braid.broker.shard.replica.ShardReplica}.
  *
- * <p>Read {@link io.braid.broker.shard.ShardHost} first. It surrounds the core with the log and with a class each for waiting
- * acknowledgements, reads and their interested fetchers, asking followers, deletions and more.
- * {@link io.braid.broker.shard.ShardThread} owns a set of hosts, {@link io.braid.broker.shard.OpenShards} has all of them, and
- * {@link io.braid.broker.shard.AssignedShards} applies the cluster image to them. {@link io.braid.broker.shard.Shards} is the door for
- * request handlers, {@link io.braid.broker.shard.ShardReplication} the one for the network shell of replication.
+ * <p>Start with {@link io.braid.broker.shard.ShardHost}, which connects the core to the log and to separate classes for
+ * pending acknowledgements, reads and waiting fetchers, followers, deletions and more.
+ * {@link io.braid.broker.shard.ShardThread} owns a set of hosts, {@link io.braid.broker.shard.OpenShards} holds all
+ * hosts, and {@link io.braid.broker.shard.AssignedShards} applies the metadata image to them.
+ * {@link io.braid.broker.shard.Shards} is the entry point for request handlers, and
+ * {@link io.braid.broker.shard.ShardReplication} is the entry point for the replication network layer.
  */
 package io.braid.broker.shard;

@@ -9,20 +9,21 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Packs records from many small batches into few, under offsets of their own; or takes batches over as they are. What it makes has format v2, no codec and no
- * producer. Records are put together in a small array, which stays in the processor's caches while it is filled, checksummed and copied into the answer. Used
- * by one thread; ends with {@link #finish} or {@link #drop}.
+ * Repacks records from many small batches into a few batches with new offsets, or copies batches unchanged. New batches
+ * have format v2, no compression and no producer id. Records are assembled in a small array that stays in the CPU
+ * caches while it is filled, checksummed and copied into the response. Used by one thread, which must call
+ * {@link #finish} or {@link #drop}.
  */
 final class BatchPacker {
-    /** A batch that has as much is followed by another one. */
+    /** The size at which a new batch is started. */
     private static final int FULL_BATCH_BYTES = 1 << 20;
 
     private static final int BLOCK_BYTES = 16 << 10;
 
-    /** More than the numbers of a record take, and more than where it comes from does. */
+    /** An upper bound on the size of a record's numeric fields, and of its source headers. */
     private static final int ROOM_BYTES = 512;
 
-    /** Digits of the greatest offset. */
+    /** The number of digits in the largest offset. */
     private static final int MAX_DIGITS = 19;
 
     private final ByteBufAllocator alloc;
@@ -31,14 +32,14 @@ final class BatchPacker {
     private final byte[] digits = new byte[MAX_DIGITS];
     private final CRC32C crc = new CRC32C();
 
-    /** Null as long as nothing was taken. */
+    /** Null until something is added. */
     private ByteBuf answer;
-    /** What follows in the answer. */
+    /** The bytes that have not been copied into the response yet. */
     private byte[] block;
 
     private int filled;
 
-    // The batch that takes records, if there is one.
+    // The open batch, if there is one.
     private int batch = -1;
     private long baseOffset;
     private long lastOffset;
@@ -48,10 +49,10 @@ final class BatchPacker {
     private int count;
 
     /**
-     * For one answer.
+     * Creates a packer for one response.
      *
-     * @param maxBytes after which nothing more is taken; the first record is, however large it is
-     * @param expectedBytes how large it may get, as far as that can be guessed
+     * @param maxBytes the size limit, which the first record may exceed
+     * @param expectedBytes an estimate of the final size
      */
     BatchPacker(ByteBufAllocator alloc, int maxBytes, int expectedBytes) {
         this.alloc = alloc;
@@ -59,7 +60,7 @@ final class BatchPacker {
         this.expectedBytes = expectedBytes;
     }
 
-    /** Whether nothing was taken. */
+    /** Returns whether nothing has been added. */
     boolean isEmpty() {
         return answer == null;
     }
@@ -71,13 +72,13 @@ final class BatchPacker {
     /**
      * Adds a record.
      *
-     * @param offset that it gets, above those before
-     * @param epoch of the leader that appended it
-     * @param bytes hold the record as it is encoded, after its length
-     * @param from where its key begins, which is behind its attributes, timestamp and offset
-     * @param headers of where it comes from
-     * @param sourceOffset where it comes from
-     * @return false when there is no room for it
+     * @param offset the record's new offset, which must be greater than all earlier ones
+     * @param epoch the leader epoch in which it was appended
+     * @param bytes contains the encoded record, without its length
+     * @param from the position of its key, after the attributes, timestamp and offset
+     * @param headers the source headers to add
+     * @param sourceOffset the record's offset in its source partition
+     * @return false if the record does not fit
      */
     boolean add(
             long offset,
@@ -136,7 +137,7 @@ final class BatchPacker {
         return true;
     }
 
-    /** Writes a number's digits to the end of the array; returns where they begin. */
+    /** Writes the digits of a number at the end of the array and returns the index of the first one. */
     private int digits(long number) {
         int at = MAX_DIGITS;
         long left = number;
@@ -195,7 +196,7 @@ final class BatchPacker {
         count = 0;
     }
 
-    /** Writes the header of the batch that took records. */
+    /** Writes the header of the open batch. */
     private void end() {
         if (batch >= 0) {
             flush();
@@ -215,9 +216,9 @@ final class BatchPacker {
     }
 
     /**
-     * Adds a batch as it is stored, but for its offset; false when there is no room for it.
+     * Adds a stored batch, changing only its base offset. Returns false if it does not fit.
      *
-     * @param stored holds it at an index
+     * @param stored contains the batch at index {@code at}
      */
     boolean addWhole(long offset, ByteBuffer stored, int at, int length) {
         int size = size();
@@ -235,7 +236,7 @@ final class BatchPacker {
         return true;
     }
 
-    /** Adds a batch without records: who reads it goes on at {@code endOffset}. */
+    /** Adds an empty batch that advances the consumer to {@code endOffset}. */
     void passTo(long fromOffset, long endOffset, int epoch) {
         end();
         for (long from = fromOffset; from < endOffset; ) {
@@ -248,14 +249,14 @@ final class BatchPacker {
         }
     }
 
-    /** The batches; owned by the caller. */
+    /** Returns the batches, which the caller then owns. */
     FetchedRecords finish() {
         end();
         if (answer == null) {
             return FetchedRecords.EMPTY;
         }
         if (answer.capacity() > 2 * answer.writerIndex()) {
-            answer.capacity(answer.writerIndex()); // it may wait long until it is sent
+            answer.capacity(answer.writerIndex()); // The response may wait a long time before it is sent.
         }
         return FetchedRecords.of(List.of(new FetchedRecords.Bytes(answer)));
     }

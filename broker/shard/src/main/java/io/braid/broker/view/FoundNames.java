@@ -3,7 +3,7 @@ package io.braid.broker.view;
 import io.braid.log.read.ExpectedBatches;
 import java.nio.charset.StandardCharsets;
 
-/** The names of the topics of some batches, in ASCII. Filled again and again; owned by one reader. */
+/** The ASCII topic names of a group of batches. Reused for each group; owned by one reader. */
 final class FoundNames {
     private final byte[][] bytes = new byte[ExpectedBatches.MOST][];
     private final int[] froms = new int[ExpectedBatches.MOST];
@@ -15,7 +15,11 @@ final class FoundNames {
         lengths[i] = table.nameLength(entry);
     }
 
-    /** @param name empty where there is no such topic */
+    /**
+     * Sets a name.
+     *
+     * @param name the name, or an empty string if the topic does not exist
+     */
     void set(int i, String name) {
         bytes[i] = name.getBytes(StandardCharsets.US_ASCII);
         froms[i] = 0;
@@ -26,7 +30,7 @@ final class FoundNames {
         return lengths[i] > 0;
     }
 
-    /** Whether there is such a topic, and its name begins so. */
+    /** Returns whether the topic exists and its name starts with the prefix. */
     boolean beginsWith(int i, byte[] prefix) {
         if (lengths[i] == 0 || lengths[i] < prefix.length) {
             return false;
@@ -41,7 +45,7 @@ final class FoundNames {
         return true;
     }
 
-    /** Tells the headers where the records of a batch come from. */
+    /** Sets the source headers to the topic and partition of a batch. */
     void tell(int i, SourceHeaders headers, int partition) {
         headers.of(bytes[i], froms[i], lengths[i], partition);
     }

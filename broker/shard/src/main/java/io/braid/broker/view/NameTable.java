@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Names of topics by their ids, in two arrays: a hash table of places, and the entries one behind the other.
+ * Maps topic ids to names using two arrays: a hash table of positions, and the entries stored consecutively.
  *
  * <pre>
  *  0 id      16 bytes
@@ -16,37 +16,41 @@ import java.util.Arrays;
  * 17 name    ASCII
  * </pre>
  *
- * <p>Not thread-safe. The bytes of a name never change or move within the array that {@link #bytes} gave, so they may be read later by any thread.
+ * <p>Not thread-safe. The bytes of a name never change or move within the array that {@link #bytes} returned, so any
+ * thread may read them later.
  */
 final class NameTable {
-    /** In place of an entry. */
+    /** Indicates a missing entry. */
     static final int NONE = 0;
 
-    /** Nothing is to be added to a table that takes as much: places have 26 bits. */
+    /** The size at which no more entries may be added, because positions have 26 bits. */
     static final int FULL_BYTES = 60 << 20;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int LENGTH = 16;
     private static final int NAME = 17;
 
-    /** Entries begin at multiples of four, which leaves a slot some bits of the hash. */
+    /** Entries start at multiples of four, which frees some bits of a slot for the hash. */
     private static final int ALIGNMENT_BITS = 2;
 
     private static final int TAG_BITS = 8;
     private static final int TAG = (1 << TAG_BITS) - 1;
 
-    /** Open addressing; at most half full. A slot has the place of an entry, and a tag that spares most looks at wrong ones. */
+    /**
+     * Open addressing, at most half full. A slot holds the position of an entry and a tag that avoids most false
+     * comparisons.
+     */
     private int[] slots = new int[16];
 
     private byte[] bytes = new byte[256];
     private int end = 1 << ALIGNMENT_BITS;
     private int entries;
     private int deleted;
-    /** Of what was read only to have it in the processor's caches; kept so that the compiler leaves those reads in. */
+    /** Accumulates the prefetch reads so that the compiler does not eliminate them. */
     @SuppressWarnings("UnusedVariable")
     private int touched;
 
-    /** The entry of a topic, or {@link #NONE}. */
+    /** Returns the entry of a topic, or {@link #NONE}. */
     int find(long idMsb, long idLsb) {
         long hash = hash(idMsb, idLsb);
         int mask = slots.length - 1;
@@ -59,7 +63,7 @@ final class NameTable {
         return NONE;
     }
 
-    /** Has the processor fetch what finding these topics will read, all at once and not one after the other. */
+    /** Prefetches the memory for looking up these topics, so that the cache misses overlap. */
     void prefetch(ExpectedBatches batches) {
         int sum = 0;
         for (int i = 0; i < batches.count(); i++) {
@@ -68,7 +72,7 @@ final class NameTable {
         touched = sum;
     }
 
-    /** Adds a topic that is not here, and returns its entry. */
+    /** Adds a topic that is not in the table and returns its entry. */
     int add(long idMsb, long idLsb, String topic) {
         byte[] name = topic.getBytes(StandardCharsets.US_ASCII);
         int size = (NAME + name.length + (1 << ALIGNMENT_BITS) - 1) & -(1 << ALIGNMENT_BITS);
@@ -89,7 +93,7 @@ final class NameTable {
         return entry;
     }
 
-    /** The topic has no name from now on, if it is here. */
+    /** Marks the topic as deleted, if it is in the table. */
     void delete(long idMsb, long idLsb) {
         int entry = find(idMsb, idLsb);
         if (entry != NONE && nameLength(entry) > 0) {
@@ -98,7 +102,7 @@ final class NameTable {
         }
     }
 
-    /** Holds the names that were added until now. */
+    /** Returns the array that holds all names added so far. */
     byte[] bytes() {
         return bytes;
     }
@@ -107,7 +111,7 @@ final class NameTable {
         return entry + NAME;
     }
 
-    /** 0 if the topic is deleted. */
+    /** Returns the length of the name, or 0 if the topic is deleted. */
     int nameLength(int entry) {
         return bytes[entry + LENGTH] & 0xff;
     }

@@ -1,13 +1,13 @@
 package io.braid.broker.view;
 
-/** Writes numbers as {@link VarintReader} reads them. Stateless. */
+/** Writes varints in the format that {@link VarintReader} reads. Stateless. */
 final class RecordNumbers {
-    /** The most bytes that a number takes. */
+    /** The maximum size of a varint. */
     static final int MAX_BYTES = 10;
 
     private RecordNumbers() {}
 
-    /** Writes a number, for which there must be room; returns where it ends. */
+    /** Writes a number, which must fit in the array, and returns the position after it. */
     static int write(long number, byte[] bytes, int at) {
         long left = (number << 1) ^ (number >> 63);
         int to = at;
@@ -19,7 +19,7 @@ final class RecordNumbers {
         return to;
     }
 
-    /** How many bytes a number takes. */
+    /** Returns the encoded size of a number. */
     static int size(long number) {
         long left = (number << 1) ^ (number >> 63);
         return (70 - Long.numberOfLeadingZeros(left | 1)) / 7;

@@ -7,22 +7,22 @@ import io.braid.log.read.LogOrderReader;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
-/** The topics that a view shows of a shard, for one answer. Owned by one reader. */
+/** Selects the topics of a shard that belong to a view, for one response. Owned by one reader. */
 final class ShownTopics implements LogOrderReader.Topics {
     private final ClusterImage image;
     private final TopicNames.OfShard names;
     private final byte[] prefix;
 
-    /** Of what is asked about next, from {@link #next} on. */
+    /** The names for the upcoming batches, starting at {@link #next}. */
     private final FoundNames ahead = new FoundNames();
-    /** Of a topic that was asked about out of turn. */
+    /** The name of a topic that was looked up out of order. */
     private final FoundNames single = new FoundNames();
 
     private ExpectedBatches expected = new ExpectedBatches();
     private int next;
     private int end;
 
-    // The topic that was asked about last.
+    // The most recently queried topic.
     private long lastMsb;
     private long lastLsb;
     private FoundNames lastIn;
@@ -44,7 +44,7 @@ final class ShownTopics implements LogOrderReader.Topics {
         names.find(batches, ahead);
     }
 
-    /** What will be asked about next. */
+    /** Returns the upcoming batches. */
     ExpectedBatches expected() {
         return expected;
     }
@@ -65,7 +65,7 @@ final class ShownTopics implements LogOrderReader.Topics {
         return !lastIn.exists(lastAt);
     }
 
-    /** Has the headers name a partition of the topic that {@link #contains} has found last. */
+    /** Sets the source headers to a partition of the topic from the last {@link #contains} call. */
     void tell(SourceHeaders headers, int partition) {
         lastIn.tell(lastAt, headers, partition);
     }

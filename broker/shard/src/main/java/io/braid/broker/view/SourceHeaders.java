@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * The headers that a view adds to a record, behind its own: where it comes from, in text. As bytes of a record: all but the value of the last one, which
- * is the record's offset in its partition. Made anew in the same place for one batch after the other; used by one thread.
+ * The headers that a view appends to a record to identify its source, with string values. They are held in encoded
+ * form, up to but excluding the value of the last header, which is the record's offset in its partition. The buffer is
+ * rewritten for each batch; used by one thread.
  */
 final class SourceHeaders {
     static final String TOPIC = "braid.topic";
@@ -15,18 +16,18 @@ final class SourceHeaders {
     static final String OFFSET = "braid.offset";
 
     private static final int COUNT = 3;
-    /** Of a topic's name, in any broker. */
+    /** The maximum length of a topic name on any broker. */
     private static final int MAX_NAME = 249;
 
     private static final byte[] TOPIC_KEY = key(TOPIC);
     private static final byte[] PARTITION_KEY = key(PARTITION);
     private static final byte[] OFFSET_KEY = key(OFFSET);
 
-    /** What follows the name of the topic, for the partitions that most topics have. */
+    /** The precomputed bytes that follow the topic name, for the most common partition numbers. */
     private static final byte[][] BEHIND_TOPIC =
             IntStream.range(0, 128).mapToObj(SourceHeaders::behindTopic).toArray(byte[][]::new);
 
-    /** Begins with the key of the first header. */
+    /** Starts with the key of the first header. */
     private final byte[] bytes = Arrays.copyOf(TOPIC_KEY, MAX_NAME + 64);
 
     private int size;
@@ -47,7 +48,10 @@ final class SourceHeaders {
                 .array();
     }
 
-    /** From now on records come from a partition of the topic whose name lies in an array. Until then they get no headers. */
+    /**
+     * Sets the source to a partition of the topic whose name is in the array. Before the first call, records get no
+     * headers.
+     */
     void of(byte[] topic, int from, int length, int partition) {
         int at = RecordNumbers.write(length, bytes, TOPIC_KEY.length);
         System.arraycopy(topic, from, bytes, at, length);
@@ -56,12 +60,12 @@ final class SourceHeaders {
         size = at + length + rest.length;
     }
 
-    /** How many they are. */
+    /** Returns the number of headers. */
     int count() {
         return size == 0 ? 0 : COUNT;
     }
 
-    /** Up to where the offset's value begins. */
+    /** Returns the encoded size up to the start of the offset's value. */
     int size() {
         return size;
     }

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Looks through what a view shows of a shard for a time. Used by one thread. */
+/** Searches a view's records in one shard for a timestamp. Used by one thread. */
 final class TimestampSearch implements LogOrderReader.Sink {
-    /** In place of a time: the greatest that there is. */
+    /** Selects the record with the largest timestamp. */
     static final long GREATEST = Long.MAX_VALUE;
 
     private static final int PIECE_BYTES = 64 << 20;
@@ -23,7 +23,7 @@ final class TimestampSearch implements LogOrderReader.Sink {
     private Optional<OffsetAndTimestamp> found = Optional.empty();
     private LogStarts starts = LogStarts.ZERO;
 
-    /** @param wantedMs finds the first record that is as young or younger */
+    /** Creates a search for the first record whose timestamp is at least {@code wantedMs}. */
     TimestampSearch(long wantedMs) {
         this.wantedMs = wantedMs;
     }
@@ -69,7 +69,7 @@ final class TimestampSearch implements LogOrderReader.Sink {
         return true;
     }
 
-    /** What a record must have to be of interest now. */
+    /** Returns the minimum timestamp of the next matching record. */
     private long atLeast() {
         return wantedMs == GREATEST ? found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE) + 1 : wantedMs;
     }

@@ -9,10 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The names of the topics that readers of views have met, shard by shard. In the image, a name among a million is seven waits for memory away,
- * which is more than all else that a small record costs. Those of one shard fit into the processor's caches.
+ * Caches, per shard, the topic names that view readers have encountered. Finding one name among a million in the
+ * metadata image takes seven cache misses, which is more than all other work for a small record. The names of one shard
+ * fit in the CPU caches.
  *
- * <p>They take up to a sixteenth of the heap, and are let go when nobody reads for long or memory is short. Thread-safe; not for event loops.
+ * <p>The cache uses up to a sixteenth of the heap, and is released when it has been idle for a long time or memory is
+ * low. Thread-safe; must not be used on event loops.
  */
 public final class TopicNames {
     private final long maxBytes;
@@ -22,12 +24,16 @@ public final class TopicNames {
         this(Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 16));
     }
 
-    /** @param maxBytes of heap, more or less; further names are looked up in the image each time */
+    /**
+     * Creates an empty cache.
+     *
+     * @param maxBytes the approximate heap limit; further names are looked up in the image each time
+     */
     TopicNames(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Those of a shard as of this image, or of a later one. For one answer. */
+    /** Returns the names of a shard as of this image or a later one, for use in one response. */
     synchronized OfShard of(int shardId, ClusterImage image) {
         Known now = known.get();
         if (now == null) {
@@ -46,7 +52,10 @@ public final class TopicNames {
             this.image = image;
         }
 
-        /** The image comes first: whoever adds a name by the one before has done so when the shard hears of the deletion. */
+        /**
+         * Publishes the image first, so that any insertion based on the previous image completes before the shard
+         * applies the deletion.
+         */
         void follow(ClusterImage newer) {
             ClusterImage before = image;
             if (newer.version() <= before.version()) {
@@ -77,7 +86,7 @@ public final class TopicNames {
         private final Known all;
         private NameTable table = new NameTable();
 
-        // Of the batches whose topics the table does not have.
+        // Scratch space for the batches whose topics are not in the table.
         private final int[] missing = new int[ExpectedBatches.MOST];
         private final Uuid[] ids = new Uuid[ExpectedBatches.MOST];
         private final TopicImage[] topics = new TopicImage[ExpectedBatches.MOST];
@@ -86,7 +95,7 @@ public final class TopicNames {
             this.all = all;
         }
 
-        /** Finds the names of the topics of batches. */
+        /** Looks up the topic names of the batches. */
         synchronized void find(ExpectedBatches batches, FoundNames found) {
             table.prefetch(batches);
             int count = 0;
@@ -113,7 +122,7 @@ public final class TopicNames {
                     found.set(missing[i], topic == null ? "" : topic.name());
                     continue;
                 }
-                int entry = table.find(topic.idMsb(), topic.idLsb()); // it may be among them twice
+                int entry = table.find(topic.idMsb(), topic.idLsb()); // The topic may occur twice among the batches.
                 entry = entry == NameTable.NONE ? table.add(topic.idMsb(), topic.idLsb(), topic.name()) : entry;
                 found.set(missing[i], table, entry);
             }
@@ -126,7 +135,7 @@ public final class TopicNames {
             }
         }
 
-        /** Of its table. */
+        /** Returns the heap size of the table. */
         synchronized long heapBytes() {
             return table.heapBytes();
         }

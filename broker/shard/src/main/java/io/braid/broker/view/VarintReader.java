@@ -1,6 +1,9 @@
 package io.braid.broker.view;
 
-/** Reads numbers as records have them: zigzag, in groups of 7 bits, the lowest first. Used by one thread. */
+/**
+ * Reads the varints of the record format: zigzag encoded, in groups of 7 bits, least significant first. Used by one
+ * thread.
+ */
 final class VarintReader {
     private final byte[] bytes;
     private int position;
@@ -34,7 +37,7 @@ final class VarintReader {
         return (value >>> 1) ^ -(value & 1);
     }
 
-    /** Passes over a length and so many bytes; a negative length stands for none. */
+    /** Skips a length-prefixed field. A negative length means that there are no bytes. */
     void skipBytes() {
         int length = readInt();
         position += Math.max(0, length);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 
 /** Counts a view's records in a shard, and moves offsets by a number of records. Used by one thread for one request; blocks. */
 final class ViewCounts {
-    /** Whole segments are read until a count has read this much; the others are counted from their indexes. */
+    /** Entire segments are read until a count has read this much; the others are counted from their indexes. */
     private static final long EXACT_BYTES = 16 << 20;
 
     /** The counts of ranges of this size are cached. */
@@ -29,7 +29,11 @@ final class ViewCounts {
     /** Records that the current operation has counted or passed. */
     private long records;
 
-    /** @param transactions null to include the records of aborted and open transactions */
+    /**
+     * Creates a counter.
+     *
+     * @param transactions null to include the records of aborted and open transactions
+     */
     ViewCounts(WholeLog whole, ViewMark mark, ShownTopics topics, ViewTransactions transactions, long budgetBytes) {
         this.whole = whole;
         this.mark = mark;

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Takes the batches that a view shows, in the order of the log, into one answer. Used by one thread. */
+/** Copies a view's batches, in log order, into one response. Used by one thread. */
 final class ViewPass implements LogOrderReader.Sink {
     private static final int FIRST_BUFFER_BYTES = 4096;
 
@@ -29,22 +29,22 @@ final class ViewPass implements LogOrderReader.Sink {
     private boolean stopped;
     private boolean held;
 
-    // Of the batch whose records are taken.
+    // The state of the current batch.
     private long firstOffset;
     private int leaderEpoch;
     private long baseOffset;
     private long baseTimestamp;
-    /** Of all its records, if the broker set it; else -1. */
+    /** The timestamp of all its records if the broker set it, otherwise -1. */
     private long appendTime;
 
     private long logStart;
 
     /**
-     * For one answer.
+     * Creates a pass for one response.
      *
-     * @param starts records before them were deleted
-     * @param fromOffset of the first record that is wanted
-     * @param transactions null where all that are in the log are committed, or do not matter
+     * @param starts the log start offsets, below which records are deleted
+     * @param fromOffset the offset of the first requested record
+     * @param transactions null if all transactions in the log are committed, or if their outcome does not matter
      */
     ViewPass(
             BatchPacker packer,
@@ -61,17 +61,17 @@ final class ViewPass implements LogOrderReader.Sink {
         this.asStored = asStored;
     }
 
-    /** Behind the last record that was taken. */
+    /** Returns the offset after the last copied record. */
     long nextOffset() {
         return nextOffset;
     }
 
-    /** Whether something was not taken, which begins at {@link #nextOffset} or later. */
+    /** Returns whether the pass stopped before a record at or after {@link #nextOffset}. */
     boolean isStopped() {
         return stopped;
     }
 
-    /** Whether that is because its transaction is open. */
+    /** Returns whether it stopped because of an open transaction. */
     boolean isHeld() {
         return held;
     }
@@ -98,7 +98,7 @@ final class ViewPass implements LogOrderReader.Sink {
                     return true;
                 }
                 case COMMITTED -> {
-                    // as any other
+                    // Copied like any other batch.
                 }
             }
         }

@@ -16,14 +16,14 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
- * Reads what a view shows of one shard, for one client. Remembers its place, and how much it has passed over since the client last came, as that is not looked at
- * again. Used by one thread at a time; reading blocks.
+ * Reads a view's records in one shard for one client. It remembers its position and how far it has scanned since the
+ * client's last fetch, so that it does not scan that range again. Used by one thread at a time; reading blocks.
  */
 public final class ViewReader {
-    /** Of the log that one call looks at, more or less, whatever it finds. */
+    /** The approximate number of log bytes that one call scans at most, regardless of what it finds. */
     private static final int MOST_SCANNED_BYTES = 16 << 20;
 
-    /** How large the next answer may get is guessed by this. */
+    /** The record size that is used to estimate the size of the next response. */
     private static final int EXPECTED_RECORD_BYTES = 512;
 
     private final ShardLooks shards;
@@ -36,9 +36,9 @@ public final class ViewReader {
     /** The shard's leader epoch at the last {@link #seek}. */
     private int leaderEpoch = -1;
 
-    /** Where the client is. */
+    /** The client's position. */
     private long fromOffset = -1;
-    /** From there on nothing is for the client up to here. */
+    /** The range from the client's position up to this offset has no records for the client. */
     private long passedTo = -1;
 
     private int epochPassed;
@@ -49,10 +49,10 @@ public final class ViewReader {
     private long stableEnd;
 
     /**
-     * For one partition of a view.
+     * Creates a reader for one partition of a view.
      *
-     * @param names shared with other readers
-     * @param committed whether the client reads committed transactions only
+     * @param names the name cache, which is shared with other readers
+     * @param committed whether the client uses read_committed isolation
      */
     public ViewReader(
             ShardLooks shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
@@ -63,7 +63,10 @@ public final class ViewReader {
         this.committed = committed;
     }
 
-    /** What somebody who is no client reads of one partition, if the topic is a view or not. On the thread of the partition's shard. */
+    /**
+     * Returns a snapshot of a partition of a view or an ordinary topic, for a one-off read. Must be called on the
+     * thread of the partition's shard.
+     */
     public static PartitionSnapshot look(
             ShardLooks shards,
             Supplier<ClusterImage> image,
@@ -81,7 +84,7 @@ public final class ViewReader {
                 : snapshots.of(topic.id(), partition, clientLeaderEpoch, null);
     }
 
-    /** Whether it reads this very view, in this way. */
+    /** Returns whether this reader is for the same view, with the same configuration and isolation level. */
     public boolean reads(TopicImage topic, boolean committedOnly) {
         return committed == committedOnly
                 && view.idMsb() == topic.idMsb()
@@ -89,7 +92,7 @@ public final class ViewReader {
                 && view.configs().equals(topic.configs());
     }
 
-    /** The shard's log as it is now, as this client sees it. */
+    /** Returns this client's view of a snapshot of the shard's log. */
     public ViewedLog at(WholeLog whole) {
         return new ViewedLog(this, whole);
     }
@@ -115,12 +118,12 @@ public final class ViewReader {
         held = false;
     }
 
-    /** Whether there may be something behind what was passed over: the client should ask again at once. */
+    /** Returns whether more records may follow the scanned range, so that the client should fetch again immediately. */
     public boolean isUnfinished() {
         return unfinished;
     }
 
-    /** Whether a transaction that is open keeps the client from what follows {@link #passedTo}. */
+    /** Returns whether an open transaction blocks the client from the records after {@link #passedTo}. */
     public boolean isHeld() {
         return held;
     }
@@ -130,12 +133,12 @@ public final class ViewReader {
         return stableEnd;
     }
 
-    /** From the offset where the client is, nothing is for it up to here. */
+    /** Returns the offset up to which there are no records for the client, starting from its position. */
     public long passedTo() {
         return passedTo;
     }
 
-    /** A batch without records, by which the client gets behind what was passed over; empty if that is nothing. */
+    /** Returns an empty batch that advances the client past the scanned range, or no batch if that range is empty. */
     public FetchedRecords moveOn(ByteBufAllocator alloc) {
         if (passedTo <= fromOffset) {
             return FetchedRecords.EMPTY;
@@ -145,7 +148,7 @@ public final class ViewReader {
         return packer.finish();
     }
 
-    /** The next records, the first of which has {@code offset} or a later one; empty when what was looked at has none. */
+    /** Returns the next records at or after {@code offset}, or none if the scanned range has none. */
     FetchedRecords read(WholeLog whole, long offset, int maxBytes, long endOffset, ByteBufAllocator alloc)
             throws IOException {
         seek(offset, leaderEpoch);
@@ -194,7 +197,7 @@ public final class ViewReader {
         try {
             return whole.entries().read(log, passedTo, endOffset, MOST_SCANNED_BYTES, topics, pass);
         } catch (SegmentGoneException e) {
-            return pass.nextOffset(); // the client asks again, of the log as it is then
+            return pass.nextOffset(); // The client fetches again and reads the current log.
         }
     }
 
@@ -202,7 +205,7 @@ public final class ViewReader {
         return !committed || whole.decided() ? null : new ViewTransactions(shards, whole);
     }
 
-    /** Where readers of committed transactions have to stop now, before an offset that is committed. */
+    /** Returns the view's last stable offset, given the shard's high watermark. */
     long stableOffset(WholeLog whole, long committedOffset) throws IOException {
         ViewEnds ends = ends(whole);
         long end = ends.highWatermark(committedOffset);
@@ -216,7 +219,11 @@ public final class ViewReader {
         return new ViewEnds(whole, mark(whole), () -> topics(whole), ViewScan.BUDGET_BYTES);
     }
 
-    /** @param committedOnly whether to leave out the records of aborted and open transactions */
+    /**
+     * Creates a counter.
+     *
+     * @param committedOnly whether to exclude the records of aborted and open transactions
+     */
     ViewCounts counts(WholeLog whole, boolean committedOnly) {
         ViewTransactions transactions = committedOnly && !whole.decided() ? new ViewTransactions(shards, whole) : null;
         return new ViewCounts(whole, mark(whole), topics(whole), transactions, ViewScan.BUDGET_BYTES);

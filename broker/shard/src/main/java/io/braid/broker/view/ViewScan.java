@@ -122,7 +122,7 @@ final class ViewScan {
         return at;
     }
 
-    /** Whether a range of a segment has to be read. */
+    /** Returns whether a range of a segment must be read. */
     boolean mayHaveRecords(SegmentSpan span, long from, long to) throws IOException {
         if (!span.isIndexed() || span.fromOffset() == checkedSpan || span.estimateBytes(from, to) < WORTH_INDEX_BYTES) {
             return true;
@@ -134,7 +134,10 @@ final class ViewScan {
         return hasRecords;
     }
 
-    /** Whether compacted segments may hold the view's records in a span; the span's own index is then incomplete. */
+    /**
+     * Returns whether compacted segments may hold the view's records in a span, in which case the span's own index is
+     * incomplete.
+     */
     boolean hasCompactedRecords(SegmentSpan span) throws IOException {
         boolean[] found = {false};
         span.forEachCompactedPartition(ofView((msb, lsb, partition, first, end) -> found[0] = true));

@@ -25,17 +25,20 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What became of transactions in a shard, as its thread knows it. Each partition is asked for once. Used by one thread, which waits for the answers. */
+/**
+ * Looks up the outcome of transactions on the shard thread. Each partition is queried only once. Used by one thread,
+ * which blocks on the queries.
+ */
 final class ViewTransactions {
     private static final long MAX_WAIT_MS = 5000;
 
-    /** Of a transaction that a batch belongs to. */
+    /** The outcome of the transaction that a batch belongs to. */
     enum Outcome {
         COMMITTED,
         ABORTED,
         /** The log start has passed the batch, so the shard no longer knows whether its transaction was aborted. */
         DELETED,
-        /** Nobody knows yet. */
+        /** The transaction has not ended yet. */
         OPEN
     }
 
@@ -53,10 +56,10 @@ final class ViewTransactions {
     }
 
     /**
-     * Looks at a transactional batch, which lies at an index of a buffer.
+     * Returns the outcome for the transactional batch at an index of a buffer.
      *
-     * @param expected may hold what is asked about next: the shard is asked about all of it together
-     * @throws SegmentGoneException the shard cannot tell: ask again later
+     * @param expected the upcoming batches, whose partitions are queried in the same call to the shard
+     * @throws SegmentGoneException if the shard cannot respond; retry later
      */
     Outcome of(Uuid topic, int partition, ByteBuffer batch, int at, ExpectedBatches expected) throws IOException {
         Partition key = new Partition(topic, partition);
@@ -91,7 +94,7 @@ final class ViewTransactions {
             return all;
         });
         if (found.values().stream().anyMatch(one -> one.error() != Errors.NONE)) {
-            throw new SegmentGoneException("shard " + shardId + " is not led here any more");
+            throw new SegmentGoneException("this broker no longer leads shard " + shardId);
         }
         // The reader's segments may still hold aborted records that a later compaction has removed and forgotten.
         entries.checkNotCompacted();
@@ -99,10 +102,10 @@ final class ViewTransactions {
     }
 
     /**
-     * Finds the first batch that open transactions keep from readers.
+     * Returns the offset of the first batch that an open transaction hides from readers.
      *
-     * @param otherwise what is returned when there is none before it
-     * @throws SegmentGoneException the shard cannot tell: ask again later
+     * @param otherwise the result if there is no such batch below this offset
+     * @throws SegmentGoneException if the shard cannot respond; retry later
      */
     long firstHeld(ShownTopics topics, LogOffsets offsets, long otherwise) throws IOException {
         long first = otherwise;
@@ -126,12 +129,12 @@ final class ViewTransactions {
             if (found != null) {
                 return found;
             }
-            throw new SegmentGoneException("shard " + shardId + " is not here any more, or has too much to do");
+            throw new SegmentGoneException("shard " + shardId + " is overloaded or no longer on this broker");
         } catch (TimeoutException | ExecutionException e) {
-            throw new SegmentGoneException("shard " + shardId + " does not answer");
+            throw new SegmentGoneException("shard " + shardId + " did not respond");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SegmentGoneException("the broker stops");
+            throw new SegmentGoneException("the broker is shutting down");
         }
     }
 }

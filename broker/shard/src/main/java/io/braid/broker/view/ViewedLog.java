@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.Optional;
 
-/** A partition of a view: a shard's log as it was at one moment, as one client sees it. */
+/** A partition of a view: a snapshot of a shard's log, as one client sees it. */
 public final class ViewedLog implements ReadableRecords {
     /** The offset that a shift reached, and the number of records that it passed. */
     public record Shifted(long offset, long records) {}
@@ -61,7 +61,7 @@ public final class ViewedLog implements ReadableRecords {
         return whole.endOffset();
     }
 
-    /** Whatever is in memory, packing records takes longer than event loops may be held up. */
+    /** Always false, because repacking records takes too long for an event loop even if the data is in memory. */
     @Override
     public boolean hot(long offset) {
         return false;
@@ -81,7 +81,7 @@ public final class ViewedLog implements ReadableRecords {
         return reader.isUnfinished();
     }
 
-    /** There are no aborted transactions in what was read, for whose sake somebody would ask. */
+    /** Callers use this to find aborted transactions, and the records that a view returns contain none. */
     @Override
     public long endOffsetOf(long sizeBytes, long offset) {
         return nextOffset();

@@ -20,7 +20,7 @@ class CleanerThrottleTest {
     }
 
     @Test
-    void keepsToTheRateInTheLongRun() throws Exception {
+    void enforcesTheRateOverTime() throws Exception {
         CleanerThrottle throttle = throttle(1000);
         for (int i = 0; i < 100; i++) {
             throttle.spend(50);

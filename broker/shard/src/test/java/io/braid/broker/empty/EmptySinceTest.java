@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class EmptySinceTest {
 
     @Test
-    void remembersAsAMapWould() {
+    void behavesLikeAMap() {
         Random random = new Random(5);
         EmptySince table = new EmptySince();
         Map<Long, Long> map = new HashMap<>();
@@ -30,7 +30,7 @@ class EmptySinceTest {
     }
 
     @Test
-    void whatWasWrittenMeanwhileIsAnotherEntry() {
+    void writeChangesTheKey() {
         Uuid topic = Uuid.randomUuid();
         EmptySince table = new EmptySince();
         table.put(EmptySince.key(topic, 1, 10), 5);

@@ -13,7 +13,7 @@ class ArrivalsTest {
     }
 
     @Test
-    void soManyAtATimeInTheOrderOfTheirComing() {
+    void limitsConcurrentMovesInArrivalOrder() {
         assertThat(arrivals.enter(shard(10))).isTrue();
         assertThat(arrivals.enter(shard(11))).isTrue();
         assertThat(arrivals.enter(shard(13))).isFalse();
@@ -28,7 +28,7 @@ class ArrivalsTest {
     }
 
     @Test
-    void oneUnderWayKeepsItsTurnWhenItsLeaderChanges() {
+    void runningMoveKeepsItsSlotWhenTheLeaderChanges() {
         arrivals.enter(shard(10));
         arrivals.enter(shard(11));
 
@@ -36,7 +36,7 @@ class ArrivalsTest {
     }
 
     @Test
-    void oneThatWaitsFollowsTheNewestLeader() {
+    void queuedMoveFollowsTheLatestLeader() {
         arrivals.enter(shard(10));
         arrivals.enter(shard(11));
         arrivals.enter(shard(12));
@@ -47,7 +47,7 @@ class ArrivalsTest {
     }
 
     @Test
-    void oneWhoseMoveIsCancelledWaitsNoMore() {
+    void canceledMoveLeavesTheQueue() {
         arrivals.enter(shard(10));
         arrivals.enter(shard(11));
         arrivals.enter(shard(12));
@@ -59,7 +59,7 @@ class ArrivalsTest {
     }
 
     @Test
-    void aHigherLimitLetsMoreInAndALowerOneStopsNothing() {
+    void higherLimitStartsMoreMovesAndLowerLimitStopsNone() {
         arrivals.enter(shard(10));
         arrivals.enter(shard(11));
         arrivals.enter(shard(12));

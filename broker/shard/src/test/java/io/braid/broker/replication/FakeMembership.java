@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
-/** Metadata that tests change. */
+/** Cluster metadata that tests can modify. */
 final class FakeMembership implements ClusterView {
     private final long brokerEpoch;
     private volatile ClusterImage image = ClusterImage.EMPTY;

@@ -24,15 +24,12 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Shards in memory, leading or following, on a thread of their own. An entry is eight bytes: its epoch and a number.
- */
+/** In-memory leader and follower shards with a dedicated thread. An entry has eight bytes: its epoch and a number. */
 final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
     static final int ENTRY_BYTES = 8;
 
     record Entry(int epoch, int number) {}
 
-    /** One shard. */
     static final class Shard {
         final List<Entry> entries = new ArrayList<>();
         final Map<Integer, Long> acks = new HashMap<>();
@@ -66,7 +63,7 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
         shard(id).epoch = epoch;
     }
 
-    /** Its appends never end. */
+    /** Makes the shard's appends hang. */
     synchronized void stick(int id) {
         stuck.add(id);
     }

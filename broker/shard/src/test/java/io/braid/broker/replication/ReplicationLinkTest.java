@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Both sides of replication over a socket, with shards in memory. */
+/** Tests both sides of replication over a socket, with in-memory shards. */
 @Timeout(180)
 class ReplicationLinkTest {
     private static final int LEADER = 1;
@@ -71,7 +71,7 @@ class ReplicationLinkTest {
                 FakeMembership.broker(FOLLOWER, FOLLOWER_EPOCH, 1), FakeMembership.broker(LEADER, 10, port));
     }
 
-    /** A client that tries again may hold the port for a moment: connecting to a free port of this machine can meet itself. */
+    /** A retrying client may hold the port briefly, because a connection to a free local port can connect to itself. */
     private boolean bound(int port) {
         try {
             bind(port);
@@ -124,7 +124,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void aPeerTellsHighWatermarksInTheOrderInWhichTheyAreAskedFor() throws Exception {
+    void peerReturnsHighWatermarksInRequestOrder() throws Exception {
         PeerHighWatermarks peers = new PeerHighWatermarks(followerKnows, group, ConnectOptions.DEFAULT);
         Uuid topic = new Uuid(3, 4);
 
@@ -160,7 +160,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void manyShardsFlowAtOnce() {
+    void manyShardsReplicateConcurrently() {
         int[] shards = new int[40];
         for (int i = 0; i < shards.length; i++) {
             shards[i] = i;
@@ -190,7 +190,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void idleLaneHasOneRequestWhateverTheNumberOfShards() {
+    void idleLaneHasOneRequestForAnyNumberOfShards() {
         int[] shards = new int[60];
         for (int i = 0; i < shards.length; i++) {
             shards[i] = i;
@@ -204,12 +204,12 @@ class ReplicationLinkTest {
         }
         await(() -> received.get() - completed.get() == 1);
         int before = received.get();
-        await(() -> received.get() >= before + 4); // a few waits that ran out
+        await(() -> received.get() >= before + 4); // Lets a few waits time out.
         assertThat(received.get() - completed.get()).isLessThanOrEqualTo(1);
     }
 
     @Test
-    void followerThatDivergesTruncatesAndGoesOn() {
+    void divergingFollowerTruncatesAndContinues() {
         for (int i = 0; i < 3; i++) {
             leader.append(7, 1, i);
             follower.append(7, 1, i);
@@ -223,7 +223,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void lostConnectionIsMadeAnew() {
+    void lostConnectionIsReestablished() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
         await(() -> leader.acked(7, FOLLOWER) == 1);
@@ -236,7 +236,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void refusedShardIsTriedAgain() {
+    void rejectedShardIsRetried() {
         follow(LONG_WAIT_MS, 7, 8);
         leader.append(7, 5, 1);
         await(() -> leader.acked(7, FOLLOWER) == 1);
@@ -249,7 +249,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void shardThatWasRefusedAtFirstIsHeardOfLater() {
+    void initiallyRejectedShardIsReplicatedLater() {
         leader.refuse(7, Errors.UNKNOWN_LEADER_EPOCH);
         follow(LONG_WAIT_MS, 7);
         await(() -> completed.get() >= 2);
@@ -263,17 +263,17 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void incarnationThatIsNotKnownIsNotServed() {
+    void unknownIncarnationIsNotServed() {
         leaderKnows.apply(FakeMembership.broker(FOLLOWER, FOLLOWER_EPOCH + 1, 1));
         leader.append(7, 5, 1);
         follow(100, 7);
-        await(() -> completed.get() >= 2); // refused, and tried again
+        await(() -> completed.get() >= 2); // Rejected, then retried.
         assertThat(leader.acked(7, FOLLOWER)).isEqualTo(-1);
         assertThat(follower.entries(7)).isEmpty();
     }
 
     @Test
-    void sessionEndsWhenTheIncarnationIsOver() {
+    void sessionEndsWhenTheFollowerReregisters() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
         await(() -> leader.acked(7, FOLLOWER) == 1);
@@ -312,7 +312,7 @@ class ReplicationLinkTest {
     }
 
     @Test
-    void leaderThatChangesIsFollowedInItsEpoch() {
+    void newLeaderEpochIsFollowed() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
         await(() -> leader.acked(7, FOLLOWER) == 1);
@@ -334,7 +334,7 @@ class ReplicationLinkTest {
         }
     }
 
-    /** No shard is ever copied here. */
+    /** Fails the test if a snapshot is copied. */
     private static final class NoCopies implements SnapshotTarget {
         @Override
         public SnapshotInstall begin(int shardId, SnapshotManifest manifest) {

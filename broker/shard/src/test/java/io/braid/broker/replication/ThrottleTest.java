@@ -11,7 +11,7 @@ class ThrottleTest {
     private final Throttle throttle = new Throttle(1_000_000);
 
     @Test
-    void whatRunsAheadByMoreThanATenthOfASecondWaits() {
+    void burstAboveATenthOfASecondIsDelayed() {
         assertThat(throttle.delayNs(0)).isZero();
         throttle.add(100_000, 0);
         assertThat(throttle.delayNs(0)).isZero();
@@ -21,7 +21,7 @@ class ThrottleTest {
     }
 
     @Test
-    void anotherRateHoldsForWhatIsNotPaidForYet() {
+    void newRateAppliesToOutstandingDebt() {
         throttle.add(10_100_000, 0);
         assertThat(throttle.delayNs(0)).isEqualTo(10 * SECOND);
 
@@ -32,7 +32,7 @@ class ThrottleTest {
     }
 
     @Test
-    void whatIsAskedForInOneGoFollowsTheRate() {
+    void chunkSizeFollowsTheRate() {
         assertThat(throttle.atOnce(1 << 20)).isEqualTo(1 << 16);
         throttle.rate(20_000_000, 0);
         assertThat(throttle.atOnce(1 << 20)).isEqualTo(400_000);
@@ -41,8 +41,8 @@ class ThrottleTest {
     }
 
     @Test
-    void overTimeItIsTheRateAndIdleTimeIsNotSaved() {
-        long now = -5 * SECOND; // nanoTime may be anything
+    void enforcesTheRateOverTimeWithoutCreditForIdleTime() {
+        long now = -5 * SECOND; // nanoTime can have any value.
         throttle.add(1, now);
         now += 60 * SECOND;
         long began = now;

@@ -19,7 +19,7 @@ class AcknowledgementsTest {
             0, new ReplicaConfig(1, FlushMode.REPLICATED, 10_000), new MemoryStore(), CommitListener.NONE);
 
     @Test
-    void batchesThatCameJustBeforeLeadershipWasLostAreRefusedOnce() {
+    void batchesThatArriveJustBeforeLeadershipIsLostAreRejectedOnce() {
         Acknowledgements acks = new Acknowledgements(replica);
         PartitionAppend append = TestBatches.plain(0, 1, 0);
         AtomicInteger answers = new AtomicInteger();

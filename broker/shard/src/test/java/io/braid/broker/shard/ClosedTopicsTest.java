@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A topic that is being deleted because it is empty takes no writes, until it is gone or somebody says that it stays. */
+/** An empty topic that is being deleted rejects writes until it is deleted or reopened. */
 @Timeout(120)
 class ClosedTopicsTest {
     @TempDir
@@ -75,7 +75,7 @@ class ClosedTopicsTest {
     }
 
     @Test
-    void takesNoWritesUntilItIsOpenedAgain() throws Exception {
+    void rejectsWritesUntilReopened() throws Exception {
         assertThat(close(brokers.follower, decider(), ClosedTopicsTest::forLong))
                 .isEqualTo(-1);
         assertThat(close(brokers.leader, decider(), ends -> false)).isEqualTo(-1);
@@ -93,7 +93,7 @@ class ClosedTopicsTest {
                 .isEqualTo(-1);
     }
 
-    /** Leaves the partition empty, with an end above 0. */
+    /** Leaves the partition empty, with an end offset above 0. */
     private Errors write0AndDelete() throws Exception {
         Errors error = write();
         CompletableFuture<Errors> moved = new CompletableFuture<>();
@@ -111,7 +111,7 @@ class ClosedTopicsTest {
     }
 
     @Test
-    void isOpenOnceNobodyDecidesAnyMore() throws Exception {
+    void reopensWhenTheDeletionOwnerLosesItsEpoch() throws Exception {
         Decider gone = new Decider(brokers.shard, shard().leaderEpoch() - 1, 5);
         assertThat(close(brokers.leader, gone, ClosedTopicsTest::forLong)).isEqualTo(-1);
 
@@ -119,11 +119,11 @@ class ClosedTopicsTest {
         assertThat(close(brokers.leader, decider, ClosedTopicsTest::forLong)).isNotNegative();
         assertThat(sweep()).isTrue();
         brokers.elect(brokers.followerId());
-        assertThat(sweep()).as("the decider has lost its epoch").isFalse();
+        assertThat(sweep()).as("the deletion owner has lost its epoch").isFalse();
     }
 
     @Test
-    void isNotClosedByWhatComesLate() throws Exception {
+    void lateRequestDoesNotCloseTheTopic() throws Exception {
         brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider(5));
         assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
         assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
@@ -177,7 +177,7 @@ class ClosedTopicsTest {
     }
 
     @Test
-    void isForgottenWhenItIsGone() throws Exception {
+    void deletedTopicIsForgotten() throws Exception {
         assertThat(close(brokers.leader, decider(), ClosedTopicsTest::forLong)).isNotNegative();
         brokers.controller.apply(new Command.DeleteTopics(List.of(Command.TopicRef.named("t"))));
         assertThat(sweep()).isFalse();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import org.junit.jupiter.api.Test;
 
-/** A follower's word wakes the shard's thread when it can change something, and only then. */
+/** A follower's fetch wakes the shard thread if and only if it can change something. */
 class FollowerWakeupsTest {
     private static final int LEADER = 1;
 
@@ -24,16 +24,16 @@ class FollowerWakeupsTest {
     }
 
     @Test
-    void theLastFollowerThatAnEntryWaitsForCommitsIt() {
+    void ackFromTheLastAwaitedFollowerIsUrgent() {
         wakeups.publish(10, 8, new int[] {LEADER, 2, 3});
 
         assertThat(isAckUrgent(2, 10)).isFalse();
-        assertThat(isAckUrgent(3, 8)).as("has nothing that is not committed").isFalse();
+        assertThat(isAckUrgent(3, 8)).as("the follower has no uncommitted entries").isFalse();
         assertThat(isAckUrgent(3, 9)).isTrue();
     }
 
     @Test
-    void whoIsNotAwaitedCommitsNothing() {
+    void ackFromAFollowerOutsideTheIsrIsNotUrgent() {
         wakeups.publish(10, 8, new int[] {LEADER, 2});
 
         assertThat(isAckUrgent(3, 10)).isFalse();
@@ -41,15 +41,15 @@ class FollowerWakeupsTest {
     }
 
     @Test
-    void aFetchWaitsForEntriesAtTheEndOfTheLogOnly() {
+    void fetchWaitsOnlyAtTheEndOfTheLog() {
         wakeups.publish(10, 8, new int[] {LEADER, 2, 3});
 
         assertThat(isUrgent(2, 10, 8)).isFalse();
-        assertThat(isUrgent(2, 9, 8)).as("there is an entry for it").isTrue();
+        assertThat(isUrgent(2, 9, 8)).as("an entry is available for the follower").isTrue();
     }
 
     @Test
-    void aFollowerThatSetsItsPlaceIsComparedAtOnce() {
+    void fetchWithANewPositionIsUrgent() {
         wakeups.publish(10, 8, new int[] {LEADER, 2, 3});
 
         assertThat(wakeups.isUrgent(new ReplicaFetch(7, 2, 20, 5, 10, 4, 8, 1000)))
@@ -57,14 +57,14 @@ class FollowerWakeupsTest {
     }
 
     @Test
-    void whatIsSaidToAnIdleShardIsHeardAtOnce() {
+    void fetchOnAnIdleShardIsUrgent() {
         wakeups.publish(10, 10, new int[] {LEADER, 2, 3});
 
-        assertThat(isUrgent(2, 10, 10)).as("it hears what is committed").isTrue();
+        assertThat(isUrgent(2, 10, 10)).as("the follower must learn the commit LSN").isTrue();
     }
 
     @Test
-    void whoDoesNotLeadRefusesAtOnce() {
+    void fetchOnANonLeaderIsUrgent() {
         wakeups.publish(10, 8, new int[] {LEADER, 2, 3});
         wakeups.stopLeading();
 

@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("FutureReturnValueIgnored") // of most changes only what is submitted matters
+@SuppressWarnings("FutureReturnValueIgnored") // For most changes, only the submitted command matters.
 class InSyncChangeBatchesTest {
     private static final List<InSyncReplica> MEMBERS = List.of(new InSyncReplica(1, 10), new InSyncReplica(2, 20));
 
@@ -56,7 +56,7 @@ class InSyncChangeBatchesTest {
     }
 
     @Test
-    void whatManyShardsWantAtOneTimeIsOneCommand() {
+    void concurrentChangesAreSubmittedAsOneCommand() {
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int shard = 0; shard < 180; shard++) {
             results.add(rounds.propose(change(shard, shard)));
@@ -76,7 +76,7 @@ class InSyncChangeBatchesTest {
     }
 
     @Test
-    void whatComesWhileOneIsOnItsWayIsTheNextRound() {
+    void changesDuringARoundFormTheNextRound() {
         var first = rounds.propose(change(1, 1));
         passTime();
         rounds.propose(change(2, 1));
@@ -97,7 +97,7 @@ class InSyncChangeBatchesTest {
     }
 
     @Test
-    void aShardThatWantsTwoThingsGetsThemInTwoRounds() {
+    void twoChangesOfOneShardUseTwoRounds() {
         rounds.propose(change(1, 1));
         rounds.propose(change(2, 1));
         rounds.propose(change(1, 2));
@@ -108,7 +108,7 @@ class InSyncChangeBatchesTest {
     }
 
     @Test
-    void whatAFailureMeansIsTheSameForAll() {
+    void failureAppliesToAllChangesOfTheRound() {
         var one = rounds.propose(change(1, 1));
         var two = rounds.propose(change(2, 1));
         passTime();
@@ -124,7 +124,7 @@ class InSyncChangeBatchesTest {
     }
 
     @Test
-    void controllersOfAnOlderReleaseGetACommandForEachShard() {
+    void olderControllersGetOneCommandPerShard() {
         understood = false;
         rounds.propose(change(1, 1));
         var second = rounds.propose(change(2, 1));

@@ -15,7 +15,7 @@ class InSyncWithdrawalTest {
 
     private final InSyncWithdrawal damaged = new InSyncWithdrawal(SELF, true);
 
-    /** The shard at a version, with replicas on brokers 1 to 3 whose epochs are ten times their ids. */
+    /** Returns the shard at a version, with replicas on brokers 1 to 3 whose epochs are ten times their ids. */
     private static ShardAssignment shard(int version, int leader, Integer... inSync) {
         return new ShardAssignment(
                 7,
@@ -30,7 +30,7 @@ class InSyncWithdrawalTest {
     }
 
     @Test
-    void replicaWithItsWholeLogAsksForNothingAndMayLead() {
+    void intactReplicaProposesNothingAndMayLead() {
         InSyncWithdrawal whole = new InSyncWithdrawal(SELF, false);
         whole.onImage(shard(1, SELF, 1, 2));
         assertThat(whole.proposal(0)).isEmpty();
@@ -38,7 +38,7 @@ class InSyncWithdrawalTest {
     }
 
     @Test
-    void leaderThatLostEntriesAsksForTheSetWithoutItself() {
+    void leaderThatLostEntriesProposesAnIsrWithoutItself() {
         damaged.onImage(shard(4, SELF, 1, 2, 3));
         assertThat(damaged.refusesToLead()).isTrue();
         assertThat(damaged.proposal(0))
@@ -47,13 +47,13 @@ class InSyncWithdrawalTest {
     }
 
     @Test
-    void followerThatLostEntriesLeavesTheSetToo() {
+    void followerThatLostEntriesAlsoLeavesTheIsr() {
         damaged.onImage(shard(4, 2, 1, 2));
         assertThat(damaged.proposal(0)).isPresent();
     }
 
     @Test
-    void replicaWithoutRoomLeavesUnlessThereIsSomeAgain() {
+    void replicaWithAFullDiskLeavesUnlessSpaceIsFreed() {
         InSyncWithdrawal full = new InSyncWithdrawal(SELF, false);
         full.onImage(shard(4, 2, 1, 2));
         full.onFull();
@@ -64,12 +64,12 @@ class InSyncWithdrawalTest {
         full.onResult(0);
 
         full.onImage(shard(5, 2, 2));
-        full.onImage(shard(6, 2, 2, 1)); // has caught up
+        full.onImage(shard(6, 2, 2, 1)); // The replica has caught up.
         assertThat(full.proposal(2_000)).isEmpty();
     }
 
     @Test
-    void lastMemberStaysThoughItHasNoRoom() {
+    void lastMemberStaysDespiteAFullDisk() {
         InSyncWithdrawal full = new InSyncWithdrawal(SELF, false);
         full.onImage(shard(4, SELF, 1));
         full.onFull();
@@ -78,7 +78,7 @@ class InSyncWithdrawalTest {
     }
 
     @Test
-    void itIsAskedForAgainOnlyWhenItWasAnsweredAndAWhileLater() {
+    void proposalIsRetriedOnlyAfterAResponseAndABackoff() {
         damaged.onImage(shard(4, SELF, 1, 2));
         assertThat(damaged.proposal(0)).isPresent();
         assertThat(damaged.proposal(60_000)).isEmpty();
@@ -91,10 +91,10 @@ class InSyncWithdrawalTest {
     }
 
     @Test
-    void whoeverLetsItInAgainKnowsWhatItHas() {
+    void replicaMayLeadAgainAfterLeavingTheIsr() {
         damaged.onImage(shard(4, SELF, 1, 2));
         damaged.onImage(shard(5, 2, 2));
-        damaged.onImage(shard(4, SELF, 1, 2)); // late
+        damaged.onImage(shard(4, SELF, 1, 2)); // A late image.
         assertThat(damaged.refusesToLead()).isFalse();
         damaged.onImage(shard(6, SELF, 2, 1));
         assertThat(damaged.refusesToLead()).isFalse();
@@ -102,7 +102,7 @@ class InSyncWithdrawalTest {
     }
 
     @Test
-    void lastMemberLeavesAnEmptySetIfItIsToLead() {
+    void lastMemberLeavesAnEmptyIsrInsteadOfLeading() {
         damaged.onImage(shard(4, ShardImage.NO_LEADER, 1));
         assertThat(damaged.proposal(0)).isEmpty();
         damaged.onImage(shard(5, SELF, 1));

@@ -32,7 +32,7 @@ class LogDirectoriesTest {
     }
 
     @Test
-    void newShardsGoWhereTheFewestAreAndStayThere() throws Exception {
+    void newShardsGoToTheDirectoryWithFewestShardsAndStayThere() throws Exception {
         LogDirectories directories = directories("a", "b");
         List<Integer> where = new ArrayList<>();
         for (int shard = 0; shard < 6; shard++) {
@@ -48,7 +48,7 @@ class LogDirectoriesTest {
     }
 
     @Test
-    void shardOfADirectoryThatCannotBeOpenedIsNotBegunElsewhere() throws Exception {
+    void shardOfAnUnusableDirectoryIsNotRecreatedElsewhere() throws Exception {
         LogDirectories directories = directories("a", "b");
         int inB = directories.indexOf(1) == 1 ? 1 : 2;
         assertThat(directories.indexOf(inB)).isEqualTo(1);
@@ -63,11 +63,11 @@ class LogDirectoriesTest {
         assertThatThrownBy(() -> without.open(inB))
                 .isInstanceOf(LogDirectoryOfflineException.class)
                 .hasMessageContaining("/b");
-        assertThat(without.indexOf(77)).as("a new one").isZero();
+        assertThat(without.indexOf(77)).as("a new shard").isZero();
     }
 
     @Test
-    void directoryTakenOutOfTheConfigurationGivesItsShardsUp() throws Exception {
+    void removingADirectoryFromTheConfigurationAbandonsItsShards() throws Exception {
         LogDirectories directories = directories("a", "b", "c");
         int inB = directories.indexOf(0) == 1 ? 0 : directories.indexOf(1) == 1 ? 1 : 2;
         close();
@@ -76,14 +76,14 @@ class LogDirectoriesTest {
     }
 
     @Test
-    void unknownContentsOfADirectoryThatCannotBeOpenedAreNotGuessed() throws Exception {
+    void unusableDirectoryWithUnknownShardsIsAnError() throws Exception {
         assertThatThrownBy(() -> without("b", "a", "b"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("take it out of log.dirs");
     }
 
     @Test
-    void failedDirectoryTellsItsShardsOnce() throws Exception {
+    void failedDirectoryReportsItsShardsOnce() throws Exception {
         LogDirectories directories = directories("a", "b");
         List<Integer> inB = new ArrayList<>();
         for (int shard = 0; shard < 6; shard++) {
@@ -99,7 +99,7 @@ class LogDirectoriesTest {
         assertThat(directories.pollSpace()).isEmpty();
         assertThat(directories.failed(dir.resolve("b"))).isTrue();
         assertThat(directories.allFailed()).isFalse();
-        assertThat(directories.indexOf(99)).as("a new one").isZero();
+        assertThat(directories.indexOf(99)).as("a new shard").isZero();
         Files.move(dir.resolve("away"), dir.resolve("b"));
     }
 

@@ -26,7 +26,7 @@ class ProducerJoinsTest {
         }
     });
 
-    /** Told apart by its deadline. */
+    /** Submits a write that is identified by its deadline. */
     private void write(int epoch, long deadlineMs) {
         TransactionalWriter writer = new TransactionalWriter("t", 7, (short) epoch, false);
         joins.add(new AppendTask(List.of(), true, deadlineMs, Optional.of(writer), () -> {}));
@@ -41,7 +41,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void batchesWaitInOrderForOneAnswerAndThenForNone() {
+    void batchesWaitInOrderForTheFirstJoinOnly() {
         write(0, 1);
         write(0, 2);
         assertThat(done).isEmpty();
@@ -55,7 +55,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void refusalReachesTheProducerAndTheNextBatchAsksAgain() {
+    void rejectionReachesTheProducerAndTheNextBatchJoinsAgain() {
         write(0, 1);
         answer(Errors.CONCURRENT_TRANSACTIONS, -1);
         write(0, 2);
@@ -66,7 +66,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void transactionAfterTheEndIsJoinedAnew() {
+    void nextTransactionIsJoinedAgain() {
         write(0, 1);
         answer(Errors.NONE, 10);
 
@@ -78,7 +78,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void endOfAnEarlierTransactionIsNotMeant() {
+    void endOfAnEarlierTransactionIsIgnored() {
         write(0, 1);
         answer(Errors.NONE, 11);
 
@@ -87,7 +87,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void answerThatTheEndHasOvertakenIsAskedForAgain() {
+    void joinIsRepeatedIfTheEndOvertakesItsResponse() {
         write(0, 1);
         assertThat(joins.onEnd(end(0, 10))).isTrue();
 
@@ -100,7 +100,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void olderEpochIsFencedAndANewerOneAsks() {
+    void olderEpochIsFencedAndNewerEpochJoins() {
         write(1, 1);
         write(2, 2);
         write(0, 3);
@@ -112,7 +112,7 @@ class ProducerJoinsTest {
     }
 
     @Test
-    void whatWaitsIsAnsweredWhenTheLeadIsLostOrItsTimeIsOver() {
+    void heldBatchesFailOnLeadershipLossOrTimeout() {
         write(0, 100);
         write(0, 50);
         joins.tick(60);

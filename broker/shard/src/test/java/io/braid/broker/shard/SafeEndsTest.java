@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The end of a transaction counts only when as many replicas have it as the topic wants for records. Two of two, here. */
+/**
+ * A transaction marker takes effect only when it is on as many replicas as the topic requires for records, here two of
+ * two.
+ */
 class SafeEndsTest {
     private TwoBrokers brokers;
     private ShardTransactions transactions;
@@ -49,8 +52,8 @@ class SafeEndsTest {
     }
 
     @Test
-    void withTooFewInSyncTheTransactionStaysOpenUntilThereAreEnough() throws Exception {
-        var unused = brokers.append(TestBatches.plain(1, 1, 0)); // whoever has everything does not lag
+    void transactionStaysOpenUntilEnoughReplicasAreInSync() throws Exception {
+        var unused = brokers.append(TestBatches.plain(1, 1, 0)); // A follower that has all entries does not lag.
         brokers.awaitInSync(1);
         assertThat(of(end())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(endOffset()).isEqualTo(3);
@@ -63,7 +66,7 @@ class SafeEndsTest {
     }
 
     @Test
-    void anEndThatOnlyTheLeaderHasIsToBeSaidAgainAndIsWrittenOnce() throws Exception {
+    void markerThatOnlyTheLeaderHasMustBeRetriedAndIsWrittenOnce() throws Exception {
         CompletableFuture<Errors> alone = end();
         brokers.awaitInSync(1);
         assertThat(of(alone)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);

@@ -12,7 +12,7 @@ class ShardHomesTest {
     private static final Uuid B = new Uuid(2, 2);
 
     @Test
-    void textTellsAllAndEachIsNewer() {
+    void serializationRoundTripsAndIncrementsTheRevision() {
         ShardHomes homes = new ShardHomes();
         homes.directories(Map.of(A, "/a dir=1", B, "C:\\b"));
         assertThat(homes.put(7, A)).isTrue();
@@ -28,7 +28,7 @@ class ShardHomesTest {
     }
 
     @Test
-    void damagedTextIsRefused() {
+    void corruptMappingIsRejected() {
         ShardHomes homes = new ShardHomes();
         homes.put(1, A);
         String text = homes.text();
@@ -39,7 +39,7 @@ class ShardHomesTest {
     }
 
     @Test
-    void shardsOfADirectoryThatIsNotConfiguredAnyMoreAreForgotten() {
+    void shardsOfARemovedDirectoryAreForgotten() {
         ShardHomes homes = new ShardHomes();
         assertThat(homes.directories(Map.of(A, "/a", B, "/b"))).isTrue();
         homes.put(1, A);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The replica core on a real shared log, driven by hand. */
+/** Drives the replica core manually on a real shared log. */
 class ShardReplicaTest {
     private static final Uuid TOPIC = new Uuid(1, 2);
     private static final long PRODUCER = 7;
@@ -51,7 +51,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void refusesWhileItDoesNotLead() throws Exception {
+    void nonLeaderRejectsAppends() throws Exception {
         PartitionAppend append = append(0, -1, 1);
 
         replica(FlushMode.REPLICATED).append(List.of(append), NOW_MS);
@@ -61,7 +61,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void refusesABatchThatNoLogTakes() throws Exception {
+    void rejectsABatchAboveTheStorageLimit() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         ByteBuffer large = ByteBuffer.allocate(EntryBatch.MAX_BATCH_BYTES + 1);
         PartitionAppend append = new PartitionAppend(TOPIC, 0, large, 1, -1);
@@ -73,7 +73,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void givesOutOffsetsWithoutGapsWhateverIsAppendedTogether() throws Exception {
+    void assignsContiguousOffsetsForAnyGroupingOfBatches() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         PartitionAppend a = append(0, -1, 3);
         PartitionAppend b = append(1, -1, 2);
@@ -87,7 +87,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void repeatedBatchIsAnsweredWithItsFirstOffsets() throws Exception {
+    void duplicateBatchReturnsItsOriginalOffsets() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         for (int sequence = 0; sequence < 50; sequence += 10) {
             write(replica, append(0, sequence, 10));
@@ -104,7 +104,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void repeatedBatchBehindVeryManyOfOthersIsAcknowledgedWithoutOffset() throws Exception {
+    void duplicateAfterManyOtherProducersIsAcknowledgedWithoutOffset() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         write(replica, append(0, 0, 1));
         for (int i = 0; i < 120; i++) {
@@ -122,7 +122,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void gapInTheSequenceIsRefusedAndLeavesNoTrace() throws Exception {
+    void sequenceGapIsRejectedWithoutSideEffects() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         write(replica, append(0, 0, 10));
 
@@ -158,7 +158,7 @@ class ShardReplicaTest {
     }
 
     @Test
-    void newLeaderEpochIsNotedOnceWithItsFirstEntry() throws Exception {
+    void newLeaderEpochIsRecordedOnceWithItsFirstEntry() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         write(replica, append(0, -1, 1));
         write(replica, append(0, -1, 1));
@@ -192,7 +192,11 @@ class ShardReplicaTest {
         return append;
     }
 
-    /** @param sequence of the first record, or -1 for a producer that is not idempotent */
+    /**
+     * Creates an append.
+     *
+     * @param sequence the sequence of the first record, or -1 for a producer that is not idempotent
+     */
     private static PartitionAppend append(int partition, int sequence, int records) {
         boolean idempotent = sequence >= 0;
         ByteBuffer batch = batch(idempotent ? PRODUCER : -1, (short) (idempotent ? 0 : -1), sequence, records);

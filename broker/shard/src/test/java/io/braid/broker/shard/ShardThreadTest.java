@@ -13,13 +13,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is not to get lost gets to a shard's thread whose inbox is full, whoever it comes from; and who may take its place. */
+/**
+ * Tests the delivery of critical messages to a shard thread with a full inbox, and running tasks in place of the
+ * thread.
+ */
 class ShardThreadTest {
     private final ShardThread thread = new ShardThread("test", System::currentTimeMillis);
     private final AtomicInteger ran = new AtomicInteger();
     private final CountDownLatch all = new CountDownLatch(2);
 
-    /** Returns how many messages there was room for. */
+    /** Fills the inbox and returns the number of messages that fit. */
     private int fill() {
         int count = 0;
         while (thread.submit(nowMs -> ran.incrementAndGet())) {
@@ -29,7 +32,7 @@ class ShardThreadTest {
     }
 
     @Test
-    void alsoWhenItIsTheThreadItself() throws Exception {
+    void threadCanSubmitToItsOwnFullInbox() throws Exception {
         int[] filled = new int[1];
         thread.submit(nowMs -> {
             filled[0] = fill();
@@ -47,7 +50,7 @@ class ShardThreadTest {
     }
 
     @Test
-    void allThatItTookRunsBeforeItEndsAndNothingIsTakenAfterwards() {
+    void runsAllAcceptedMessagesBeforeStoppingAndRejectsLaterOnes() {
         AtomicBoolean full = new AtomicBoolean();
         thread.submit(nowMs -> {
             while (!full.get()) {
@@ -65,8 +68,8 @@ class ShardThreadTest {
 
     @Test
     @Timeout(60)
-    void whatRunsInItsPlaceComesBehindWhatWasSubmittedAndNeverBesideIt() {
-        List<Integer> order = new ArrayList<>(); // not thread-safe, as the state of shards
+    void inlineTaskRunsAfterSubmittedMessagesAndNeverConcurrently() {
+        List<Integer> order = new ArrayList<>(); // Not thread-safe, like the state of a shard.
         thread.start();
         int count = 0;
         try {
@@ -87,7 +90,7 @@ class ShardThreadTest {
 
     @Test
     @Timeout(60)
-    void nothingRunsInItsPlaceBeforeItStartsWithinSuchATaskOrAfterItsEnd() {
+    void noTaskRunsInlineBeforeStartWithinAnotherTaskOrAfterStop() {
         assertThat(thread.runHere(ran::incrementAndGet)).isFalse();
         thread.start();
         while (!thread.runHere(() -> thread.runHere(ran::incrementAndGet))) {

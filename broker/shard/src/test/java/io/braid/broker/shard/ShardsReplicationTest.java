@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What two brokers' shards tell each other, and what clients see of it. */
+/** Tests replication between the shards of two brokers, and what clients observe. */
 class ShardsReplicationTest {
     private TwoBrokers brokers;
 
@@ -41,7 +41,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void acknowledgementWaitsForTheFollowerAndFollowersGetTheVeryEntries() throws Exception {
+    void acknowledgementWaitsForTheFollowerWhichGetsIdenticalEntries() throws Exception {
         CompletableFuture<PartitionAppend> ack = brokers.append(TestBatches.plain(0, 3, 2));
         assertThat(brokers.replicate()).isTrue();
         assertThat(ack).isNotDone();
@@ -49,7 +49,7 @@ class ShardsReplicationTest {
         brokers.replicate();
 
         assertThat(ack.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NONE);
-        brokers.replicate(); // brings the commit LSN
+        brokers.replicate(); // Delivers the commit LSN.
         PartitionSnapshot copy = brokers.read(brokers.follower, true);
         assertThat(copy.highWatermark()).isEqualTo(3);
         assertThat(copy.leads()).isFalse();
@@ -60,7 +60,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void fetchThatFindsNothingIsAnsweredByTheNextAppendAndHearsOfCommits() throws Exception {
+    void emptyFetchIsCompletedByTheNextAppendAndNotifiedOfCommits() throws Exception {
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         while (brokers.replicate()) {}
         brokers.replicate();
@@ -79,11 +79,11 @@ class ShardsReplicationTest {
         assertThat(answer.entries().firstLsn()).isEqualTo(at.fetchLsn());
         assertThat(answer.entries().endLsn()).isEqualTo(at.fetchLsn() + 3);
         answer.entries().release();
-        assertThat(replaced).as("a later fetch took its place").isNotDone();
+        assertThat(replaced).as("a later fetch replaced it").isNotDone();
     }
 
     @Test
-    void readThatIsRunUnderAnotherLeaderBringsNothingOfItsEpoch() throws Exception {
+    void delayedReadReturnsNoEntriesOfAnotherLeader() throws Exception {
         while (brokers.replicate()) {}
         FollowerPosition at = brokers.position();
         BlockingQueue<Runnable> reads = new LinkedBlockingQueue<>();
@@ -95,7 +95,7 @@ class ShardsReplicationTest {
         brokers.swap();
         brokers.append(TestBatches.plain(0, 5, 1)).get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
         for (int i = 0; i < 4; i++) {
-            brokers.replicate(); // the first leader cuts its log, and takes over what the second one has
+            brokers.replicate(); // The first leader truncates its log and replicates the second leader's entries.
         }
 
         read.run();
@@ -110,7 +110,7 @@ class ShardsReplicationTest {
         assertThat(answer.get().entries().isEmpty()).isTrue();
     }
 
-    /** A fetch of the follower, whose reads are left to the caller. */
+    /** Sends a follower fetch whose reads the caller must run. */
     private CompletableFuture<ReplicaAnswer> fetch(FollowerPosition at, Queue<Runnable> reads) {
         CompletableFuture<ReplicaAnswer> answer = new CompletableFuture<>();
         ReplicaFetch fetch = at.fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
@@ -119,7 +119,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void fetchThatWaitsHearsThatItsAcknowledgementCommitted() throws Exception {
+    void waitingFetchLearnsThatItsAcknowledgementCommitted() throws Exception {
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         FollowerPosition at = brokers.position();
         ReplicaAnswer sent = brokers.serve(
@@ -149,7 +149,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void fetchThatWaitsIsToldOfAnotherLeaderUnlessItWasForgotten() throws Exception {
+    void waitingFetchLearnsOfANewLeaderUnlessCanceled() throws Exception {
         while (brokers.replicate()) {}
         ReplicaFetch fetch =
                 brokers.position().fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
@@ -167,7 +167,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void deposedLeaderFailsWhatWaitsAndTakesOverTheNewLeadersLog() throws Exception {
+    void deposedLeaderFailsPendingAppendsAndReplicatesTheNewLeadersLog() throws Exception {
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         brokers.replicate();
         brokers.replicate();
@@ -192,7 +192,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void leaderThatLeadsOnInANewEpochStillOwesItsAnswers() throws Exception {
+    void reelectedLeaderCompletesPendingAppends() throws Exception {
         CompletableFuture<PartitionAppend> waiting = brokers.append(TestBatches.plain(0, 3, 2));
         brokers.leader.drain();
         int epoch =
@@ -210,9 +210,12 @@ class ShardsReplicationTest {
         assertThat(waiting.get().baseOffset()).isZero();
     }
 
-    /** It has no followers and no controllers: clients are to look for another brokers.leader, not to wait for their time-outs. */
+    /**
+     * A leader without followers and controllers makes clients look for another leader instead of waiting for their
+     * timeouts.
+     */
     @Test
-    void leaderThatIsCutOffSendsAppendsAwayThatNobodyHelpsToCommit() throws Exception {
+    void isolatedLeaderFailsAppendsThatCannotBeCommitted() throws Exception {
         CompletableFuture<PartitionAppend> helped = brokers.append(TestBatches.plain(0, 3, 2));
         brokers.leader.onCutOff();
         brokers.replicateUntil(helped);
@@ -227,8 +230,8 @@ class ShardsReplicationTest {
         brokers.leader.drain();
         brokers.leader.onCutOff();
         brokers.leader.drain();
-        assertThat(waiting).as("it may have been committed since the last look").isNotDone();
-        while (!waiting.isDone()) { // the first look may have come before the append
+        assertThat(waiting).as("entries may have been committed since the last check").isNotDone();
+        while (!waiting.isDone()) { // The first check may have preceded the append.
             brokers.leader.onCutOff();
             brokers.leader.drain();
         }
@@ -237,18 +240,18 @@ class ShardsReplicationTest {
         CompletableFuture<PartitionAppend> refused = brokers.append(TestBatches.plain(0, 3, 2));
         brokers.leader.drain();
         assertThat(refused.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error())
-                .as("a client that comes back is not kept waiting again")
+                .as("a retry does not wait again")
                 .isEqualTo(Errors.NETWORK_EXCEPTION);
 
         while (brokers.replicate()) {}
         CompletableFuture<PartitionAppend> later = brokers.append(TestBatches.plain(0, 3, 2));
         brokers.replicateUntil(later);
-        assertThat(later.get().error()).as("it was not cut off for long").isEqualTo(Errors.NONE);
+        assertThat(later.get().error()).as("the isolation has ended").isEqualTo(Errors.NONE);
     }
 
-    /** The former leader hears of the election first. */
+    /** The former leader learns of the election first. */
     @Test
-    void fetchThatComesBeforeTheNewsOfTheLeadWaitsForIt() throws Exception {
+    void fetchThatPrecedesTheElectionUpdateWaitsForIt() throws Exception {
         while (brokers.replicate()) {}
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
         brokers.register(brokers.followerId());
@@ -282,9 +285,9 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void appendsThatComeBeforeTheNewsOfTheLeadWaitForItInOrder() throws Exception {
+    void appendsThatPrecedeTheElectionUpdateWaitForItInOrder() throws Exception {
         CountDownLatch newsArrived = new CountDownLatch(1);
-        brokers.follower.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(newsArrived)); // the rest is taken in one go
+        brokers.follower.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(newsArrived)); // The remaining messages are processed in one poll.
         CompletableFuture<PartitionAppend> first = brokers.append(brokers.follower, TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(brokers.follower, TestBatches.plain(0, 2, 1));
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
@@ -299,12 +302,12 @@ class ShardsReplicationTest {
         assertThat(brokers.append(TestBatches.plain(0, 1, 1))
                         .get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS)
                         .error())
-                .as("of the former leader")
+                .as("an append to the former leader")
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void leaderThatHandsOverCommitsWhatItHasAndSendsTheRestAway() throws Exception {
+    void leadershipTransferCommitsEarlierAppendsAndRejectsLaterOnes() throws Exception {
         CompletableFuture<PartitionAppend> before = brokers.append(TestBatches.plain(0, 3, 2));
         CompletableFuture<List<Integer>> quiet =
                 brokers.leader.quiesce(List.of(brokers.shard), TwoBrokers.TIMEOUT_S * 1000);
@@ -328,10 +331,10 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void leaderThatDoesNotHandOverTakesWhatWaitedInOrder() throws Exception {
+    void canceledLeadershipTransferAppendsHeldBatchesInOrder() throws Exception {
         brokers.follower.drain();
         CountDownLatch asked = new CountDownLatch(1);
-        brokers.leader.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(asked)); // the rest is taken in one go
+        brokers.leader.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(asked)); // The remaining messages are processed in one poll.
         var unused = brokers.leader.quiesce(List.of(brokers.shard), TwoBrokers.TIMEOUT_S * 1000);
         CompletableFuture<PartitionAppend> first = brokers.append(TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(TestBatches.plain(0, 2, 1));
@@ -346,7 +349,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void appendsOfAClientThatIsWrongAreSentAway() throws Exception {
+    void appendsToTheWrongBrokerAreRejected() throws Exception {
         PartitionAppend wrong = brokers.append(brokers.follower, TestBatches.plain(0, 3, 1))
                 .get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
 
@@ -354,7 +357,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void acknowledgementThatTakesTooLongIsTimedOut() throws Exception {
+    void slowAcknowledgementTimesOut() throws Exception {
         CompletableFuture<PartitionAppend> done = new CompletableFuture<>();
         PartitionAppend append = TestBatches.plain(0, 1, 2);
         brokers.leader.append(
@@ -365,7 +368,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void onlyTheLeaderEndsADeletedTopicAndTheFollowerDoesAsItSays() throws Exception {
+    void onlyTheLeaderDeletesTopicDataAndTheFollowerReplicatesIt() throws Exception {
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         for (int i = 0; i < 3; i++) {
             brokers.replicate();
@@ -384,7 +387,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void newLeaderEndsTopicsThatWereDeletedBeforeIt() throws Exception {
+    void newLeaderRemovesTopicsThatWereDeletedBeforeItsElection() throws Exception {
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         for (int i = 0; i < 3; i++) {
             brokers.replicate();
@@ -398,10 +401,10 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void laggingFollowerLeavesAndJoinsAgain() throws Exception {
+    void laggingFollowerLeavesAndRejoinsTheIsr() throws Exception {
         CompletableFuture<PartitionAppend> ack = brokers.append(TestBatches.plain(0, 3, 1));
 
-        // Nobody fetches: the follower leaves, and what the leader has is committed.
+        // Without fetches, the follower leaves the ISR and the leader's entries are committed.
         brokers.awaitInSync(1);
         assertThat(ack.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NONE);
         PartitionAppend refused =
@@ -415,7 +418,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void followerWithoutRoomLeavesTheSetAtOnceAndTheWriteGoesOn() throws Exception {
+    void followerWithAFullDiskLeavesTheIsrImmediatelyAndTheWriteSucceeds() throws Exception {
         brokers.leader = brokers.reopen(brokers.leader, brokers.leaderId(), LogConfig.defaults());
         brokers.follower = brokers.reopen(brokers.follower, brokers.followerId(), TwoBrokers.NO_ROOM);
         brokers.apply();
@@ -428,7 +431,7 @@ class ShardsReplicationTest {
     }
 
     @Test
-    void leaderWithoutRoomGivesItsPlaceToOneThatHasSome() throws Exception {
+    void leaderWithAFullDiskTransfersLeadership() throws Exception {
         int full = brokers.leaderId();
         brokers.leader = brokers.reopen(brokers.leader, brokers.leaderId(), TwoBrokers.NO_ROOM);
         brokers.follower = brokers.reopen(brokers.follower, brokers.followerId(), LogConfig.defaults());

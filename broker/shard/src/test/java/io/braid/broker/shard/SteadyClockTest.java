@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The clock of shard threads and coordinators while the wall clock is stepped. */
+/** Tests the clock of shard threads and coordinators while the wall clock is stepped. */
 class SteadyClockTest {
     private static final long HOUR_MS = 3_600_000;
 

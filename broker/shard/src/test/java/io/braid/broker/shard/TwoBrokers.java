@@ -35,8 +35,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The shards of two brokers with real logs and threads, one of which leads. Fetches and answers go between them only when a test
- * carries them. Owned by the test's thread.
+ * The shards of two brokers, one of which leads, with real logs and threads. Fetches and responses pass between them
+ * only when the test delivers them. Owned by the test thread.
  */
 final class TwoBrokers implements AutoCloseable {
     static final long TIMEOUT_S = 60;
@@ -108,14 +108,16 @@ final class TwoBrokers implements AutoCloseable {
         return shards(id, flush, 300, LogConfig.defaults());
     }
 
-    /** The same broker with other settings, and with so much patience that nobody leaves the in-sync set for lagging. */
+    /**
+     * Reopens a broker with other settings, and with a lag limit so high that no follower leaves the ISR for lagging.
+     */
     Shards reopen(Shards old, int id, LogConfig config) throws Exception {
         old.close();
         directories.get(id - 1).close();
         return shards(id, FlushMode.REPLICATED, 3_600_000, config);
     }
 
-    /** Whether the follower was given entries that it had no room for. */
+    /** Returns whether the follower rejected entries because its disk is full. */
     boolean fetchIsRefused() {
         try {
             ReplicaAnswer answer = serve(position().fetch(followerId(), brokerEpochs[followerId()], 1 << 20), null);
@@ -140,7 +142,7 @@ final class TwoBrokers implements AutoCloseable {
                 ShardEvents.NONE);
     }
 
-    /** Where a broker keeps its shards. */
+    /** Returns the data directory of a broker. */
     Path data(int id) {
         return dir.resolve("broker-" + id);
     }
@@ -233,7 +235,7 @@ final class TwoBrokers implements AutoCloseable {
         return answer;
     }
 
-    /** One fetch of the follower; true when there were entries. */
+    /** Runs one follower fetch and returns whether it had entries. */
     boolean replicate() throws Exception {
         int id = followerId();
         ReplicaAnswer answer = serve(position().fetch(id, brokerEpochs[id], 1 << 20), null);

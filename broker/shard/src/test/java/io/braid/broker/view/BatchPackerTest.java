@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is packed anew reads as Kafka's own batches do. */
+/** Checks that Kafka's classes can read the repacked batches. */
 class BatchPackerTest {
     private static final SourceHeaders HEADERS = new SourceHeaders();
 
@@ -53,7 +53,7 @@ class BatchPackerTest {
         return stored.buffer().slice();
     }
 
-    /** Adds the records of a stored batch, which get offsets from {@code offset} on; returns how many found room. */
+    /** Adds the records of a stored batch with offsets from {@code offset} on, and returns how many fit. */
     private static int pack(BatchPacker packer, ByteBuffer stored, long offset, int epoch) throws IOException {
         int taken = 0;
         try (RecordStream record = RecordStream.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
@@ -95,7 +95,7 @@ class BatchPackerTest {
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void recordsKeepWhatTheyAreAndSayWhereTheyComeFrom(CompressionType codec) throws IOException {
+    void recordsKeepTheirContentAndGainSourceHeaders(CompressionType codec) throws IOException {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 1 << 20, 5_000);
         assertThat(pack(packer, batch(codec, 60), 7_000_000_000L, 5)).isEqualTo(60);
         assertThat(pack(packer, batch(codec, 2), 7_000_000_100L, 5)).isEqualTo(2);
@@ -121,9 +121,9 @@ class BatchPackerTest {
         }
     }
 
-    /** Values that do not fit into the place where records are put together, beside small ones. */
+    /** Mixes small values with values that are larger than the assembly buffer. */
     @Test
-    void largeRecordsAreWhole() throws IOException {
+    void largeRecordsStayIntact() throws IOException {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 10 << 20, 1 << 20);
         SimpleRecord[] sent = Stream.of(1, 16_000, 3, 100_000, 17_000, 5)
                 .map(size -> new SimpleRecord(size, null, "x".repeat(size).getBytes(StandardCharsets.UTF_8)))
@@ -136,7 +136,7 @@ class BatchPackerTest {
     }
 
     @Test
-    void anotherLeaderEpochBeginsAnotherBatch() throws IOException {
+    void newLeaderEpochStartsANewBatch() throws IOException {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 1 << 20, 5_000);
         pack(packer, batch(CompressionType.NONE, 2), 10, 1);
         pack(packer, batch(CompressionType.NONE, 2), 20, 2);
@@ -151,7 +151,7 @@ class BatchPackerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 500, 5_000})
-    void anAnswerHasARecordAtLeastAndNotMoreThanItMay(int maxBytes) throws IOException {
+    void responseHasAtLeastOneRecordAndRespectsTheLimit(int maxBytes) throws IOException {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, maxBytes, 100);
         int taken = pack(packer, batch(CompressionType.GZIP, 60), 0, 0);
         FetchedRecords found = packer.finish();
@@ -161,7 +161,7 @@ class BatchPackerTest {
     }
 
     @Test
-    void whatIsPassedOverIsABatchWithoutRecords() {
+    void skippedRangeBecomesAnEmptyBatch() {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 0, 0);
         long end = 5L + (1L << 32);
         packer.passTo(5, end, 3);
@@ -172,7 +172,7 @@ class BatchPackerTest {
     }
 
     @Test
-    void aBatchThatIsTakenOverKeepsItsBytes() {
+    void copiedBatchKeepsItsBytes() {
         ByteBuffer stored = batch(CompressionType.ZSTD, 9);
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 10, 10);
         assertThat(packer.addWhole(77, stored, 0, stored.limit())).isTrue();

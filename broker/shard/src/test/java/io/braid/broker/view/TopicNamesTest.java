@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is remembered of names says the same as the image. All topics are in shard 0. */
+/** Checks that the cached names match the metadata image. All topics are in shard 0. */
 class TopicNamesTest {
     private static final Placements PLACEMENT = Placements.of(new Placement(0, 0, 0, 1, 1));
 
@@ -32,7 +32,7 @@ class TopicNamesTest {
         apply(new MetadataRecord.TopicCreated(new TopicImage(id, name, 1, false, PLACEMENT, Configs.EMPTY)));
     }
 
-    /** The names as records get them; "" where there is no topic. */
+    /** Returns the names as they appear in record headers, or an empty string for a missing topic. */
     private static List<String> find(TopicNames.OfShard names, List<Uuid> ids) {
         ExpectedBatches batches = new ExpectedBatches();
         ids.forEach(id -> batches.add(id.getMostSignificantBits(), id.getLeastSignificantBits(), 0));
@@ -53,7 +53,7 @@ class TopicNamesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 20_000, Long.MAX_VALUE})
-    void namesAreThoseOfTheImageWhileTopicsComeAndGo(long maxBytes) {
+    void namesMatchTheImageWhileTopicsAreCreatedAndDeleted(long maxBytes) {
         TopicNames names = new TopicNames(maxBytes);
         Random random = new Random(maxBytes);
         List<Uuid> ids = new ArrayList<>();
@@ -79,7 +79,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void aReaderWithAnOlderImageDoesNotBringADeletedTopicBack() {
+    void readerWithAnOlderImageDoesNotRestoreADeletedTopic() {
         TopicNames names = new TopicNames();
         Uuid id = new Uuid(1, 2);
         create(id, "orders.1");
@@ -95,7 +95,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void theMemoryOfDeletedTopicsComesBack() {
+    void memoryOfDeletedTopicsIsReclaimed() {
         TopicNames names = new TopicNames();
         long empty = names.of(0, image).heapBytes();
         for (int i = 0; i < 1_000; i++) {

@@ -69,7 +69,11 @@ class ViewScanTest {
         whole = new WholeLog(0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
     }
 
-    /** @param step the distance between the offsets of the batch's records */
+    /**
+     * Appends a batch.
+     *
+     * @param step the distance between the offsets of the batch's records
+     */
     private void append(TopicImage topic, int records, int step) throws IOException {
         int row = log.partitions().findOrAdd(topic.idMsb(), topic.idLsb(), 0);
         long base = log.partitions().nextOffset(row);

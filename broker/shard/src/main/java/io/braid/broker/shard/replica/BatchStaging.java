@@ -15,7 +15,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Batches that a leader has checked and given offsets, and that wait to be appended as one document. Owned by the shard thread.
+ * The batches that a leader has validated and assigned offsets to, and that will be appended as one document. Owned by
+ * the shard thread.
  */
 final class BatchStaging {
     private final ShardStore store;
@@ -29,7 +30,7 @@ final class BatchStaging {
         this.refused = refused;
     }
 
-    /** For appending; batches are its last entries. */
+    /** Returns the entries to append. The batches come last. */
     EntryBatch entries() {
         return entries;
     }
@@ -38,12 +39,12 @@ final class BatchStaging {
         return entries.size() == 0;
     }
 
-    /** The batches staged, or appended last until {@link #forget}. */
+    /** Returns the staged batches, which remain available after the append until {@link #forget}. */
     List<PartitionAppend> appends() {
         return appends;
     }
 
-    /** True when the partition has a batch staged: offsets and sequences of the next follow from it. */
+    /** Returns whether the partition has a staged batch, on which the offset and sequence of its next batch depend. */
     boolean has(int row) {
         return rows.contains(row);
     }
@@ -80,14 +81,14 @@ final class BatchStaging {
         append.staged(row, offset);
     }
 
-    /** Adds the start of an epoch unless the log has it. */
+    /** Adds an epoch start entry unless the log already has one for the epoch. */
     void startEpochIfNew(int leaderEpoch) {
         if (store.epochs().latestEpoch() < leaderEpoch) {
             entries.addEpochStart(leaderEpoch);
         }
     }
 
-    /** The entries were appended, or not; the appends stay until {@link #forget}. */
+    /** Clears the entries after a successful or failed append. The batches remain until {@link #forget}. */
     void entriesDone() {
         entries.clear();
         rows.clear();
@@ -97,7 +98,7 @@ final class BatchStaging {
         appends.clear();
     }
 
-    /** Gives up what is staged. */
+    /** Fails all staged batches. */
     void fail(Errors error, String message) {
         for (PartitionAppend append : appends) {
             refused.add(append, append.row(), store.producers());
@@ -107,9 +108,9 @@ final class BatchStaging {
         entriesDone();
     }
 
-    // ---- producers' sequences
+    // ---- producer sequences
 
-    /** Until its transaction has ended, all that a producer writes belongs to it. */
+    /** While a producer has an open transaction, all its batches must be transactional. */
     private boolean isOfTransaction(PartitionAppend append, int row, long producerId) {
         if (BatchHeader.isTransactional(append.batch(), append.batch().position())
                 || store.transactions().firstOffset(row, producerId) < 0) {
@@ -117,7 +118,7 @@ final class BatchStaging {
         }
         append.fail(
                 Errors.INVALID_TXN_STATE,
-                "producer " + producerId + " has a transaction open, and sent a batch outside of it");
+                "producer " + producerId + " sent a non-transactional batch while it has an open transaction");
         return false;
     }
 
@@ -185,9 +186,8 @@ final class BatchStaging {
             int newest = store.producers().lastSequence(known);
             boolean unclear = original.isPresent() && original.getAsLong() == PartitionView.GAVE_UP;
             if (original.isPresent() && (!unclear || SequenceCheck.isShortlyAfter(newest, lastSequence))) {
-                // Unclear where very many producers write to one partition: it most likely is there, as sequences have
-                // no gaps.
-                // Clients take it for a success at an offset that is not known.
+                // The search gives up if very many producers write to one partition. Sequences have no gaps, so the
+                // batch is most likely in the log. Clients treat the result as a success with an unknown offset.
                 duplicate(append, row, original.getAsLong());
             } else {
                 outOfOrder(append, producerId, firstSequence, "after " + newest);
@@ -197,7 +197,7 @@ final class BatchStaging {
         }
     }
 
-    /** The original may not be committed yet, so the answer waits for everything appended so far. */
+    /** The original may not be committed yet, so the response waits for everything appended so far. */
     private void duplicate(PartitionAppend append, int row, long baseOffset) {
         append.staged(row, baseOffset);
         append.appended(store.nextLsn());

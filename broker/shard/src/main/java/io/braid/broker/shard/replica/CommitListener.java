@@ -1,8 +1,11 @@
 package io.braid.broker.shard.replica;
 
-/** Hears what a rise of the commit LSN changes for readers. Called on the shard thread; must not block. */
+/**
+ * Receives the changes that an advancing commit LSN makes visible to readers. Called on the shard thread; must not
+ * block.
+ */
 public interface CommitListener {
-    /** In place of a number of bytes: enough for whoever waits. */
+    /** A byte count that is large enough to complete any waiting fetch. */
     int ENOUGH_BYTES = 1 << 30;
 
     CommitListener NONE = new CommitListener() {
@@ -16,15 +19,15 @@ public interface CommitListener {
         public void onRowRemoved(int partitionRow) {}
     };
 
-    /** A batch of {@code bytes} may be read. */
+    /** Called when a batch of {@code bytes} becomes readable. */
     void onAdvance(int partitionRow, int bytes);
 
     /**
-     * Everything that was in the log when it was opened is committed: every partition's high watermark rose from its log
-     * start, also where nothing was appended since.
+     * Called when all entries that were in the log at open time are committed. The high watermark of every partition
+     * has risen from its log start offset, even if nothing was appended since.
      */
     void onHighWatermarksKnown();
 
-    /** The partition's topic is gone, and the row may be given to another partition. */
+    /** Called when the partition's topic is deleted. The row may be reused for another partition. */
     void onRowRemoved(int partitionRow);
 }

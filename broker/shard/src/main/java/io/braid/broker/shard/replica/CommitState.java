@@ -11,13 +11,13 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * How far a replica knows its log to be committed, and what follows for the partitions. Owned by the shard thread.
+ * The commit LSN of a replica and the partition offsets that follow from it. Owned by the shard thread.
  *
- * <p>What was in the log when it was opened may be committed or not, and nobody noted which of its entries belong to which
- * partition: until the commit LSN has passed it, the high watermarks are not known.
+ * <p>The entries that were in the log at open time may or may not be committed, and they are not tracked by partition.
+ * The high watermarks are therefore unknown until the commit LSN has passed those entries.
  */
 final class CommitState {
-    /** A topic's deletion in the log, and its batches of which it is not known whether they are committed. */
+    /** A topic deletion in the log, with the topic's batches that are not known to be committed. */
     record Deletion(long lsn, Uuid topicId, List<Integer> rows, List<UncommittedTail.Entry> batches) {}
 
     private final ShardStore store;
@@ -41,22 +41,22 @@ final class CommitState {
         return commitLsn;
     }
 
-    /** Whether high watermarks are known. */
+    /** Returns whether the high watermarks are known. */
     boolean known() {
         return commitLsn >= recoveredLsn;
     }
 
-    /** First offset that consumers may not see; the log start while nothing better is known. */
+    /** Returns the partition's high watermark, or its log start offset while high watermarks are unknown. */
     long highWatermark(int row) {
         return known() ? tail.highWatermark(row, store.partitions().nextOffset(row)) : logStartOffset(row);
     }
 
-    /** First offset that consumers see: a move takes effect when it is committed. */
+    /** Returns the log start offset that consumers see. A move takes effect when it is committed. */
     long logStartOffset(int row) {
         return logStarts.visible(row, store.partitions().logStartOffset(row));
     }
 
-    /** As {@link PendingLogStarts#takenBelow}. */
+    /** See {@link PendingLogStarts#takenBelow}. */
     long logStartsTakenBelow() {
         return logStarts.takenBelow();
     }
@@ -65,29 +65,29 @@ final class CommitState {
         return logStarts.all(store.partitions());
     }
 
-    // ---- what was appended and is not committed
+    // ---- uncommitted entries
 
-    /** Whether there are such batches. */
+    /** Returns whether there are uncommitted batches. */
     boolean hasTail() {
         return !tail.isEmpty();
     }
 
-    /** A batch was appended that moved a partition's log end. */
+    /** Records an appended batch that moved a partition's log end offset. */
     void onBatch(long lsn, int row, long startOffset, long endOffset, int bytes) {
         tail.add(lsn, row, startOffset, endOffset, bytes);
     }
 
-    /** A batch was appended, and is committed without a look at anybody else. */
+    /** Records an appended batch that is committed immediately because no other replica must acknowledge it. */
     void onCommittedAtOnce(int row, int bytes) {
         listener.onAdvance(row, bytes);
     }
 
-    /** A log start is about to be moved from where it is, or was moved from there. */
+    /** Records a move of a log start offset, just before or after it is applied. */
     void onLogStart(long lsn, int row, long from, long to) {
         logStarts.add(lsn, store.partitions(), row, from, to);
     }
 
-    /** What a deletion is going to end; to be asked before it is applied. */
+    /** Captures the state that a deletion will remove. Must be called before the deletion is applied. */
     Deletion deletion(long lsn, Uuid topicId) {
         PartitionTable partitions = store.partitions();
         List<Integer> found = new ArrayList<>();
@@ -96,7 +96,7 @@ final class CommitState {
         return new Deletion(lsn, topicId, found, tail.isEmpty() ? List.of() : tail.of(rows::contains, partitions));
     }
 
-    /** The deletion is applied, or about to be: its rows may be given to other partitions. */
+    /** Records a deletion, just before or after it is applied. Its rows may be reused for other partitions. */
     void onDeletion(Deletion deletion) {
         for (int row : deletion.rows()) {
             tail.removeRow(row);
@@ -107,14 +107,14 @@ final class CommitState {
         dying.add(deletion.topicId());
     }
 
-    /** Whether the topic's deletion is in the log and not committed: nothing may be appended behind it. */
+    /** Returns whether the topic's deletion is in the log but uncommitted. No batch of the topic may follow it. */
     boolean isDying(Uuid topicId) {
         return !dying.isEmpty() && dying.contains(topicId);
     }
 
     // ---- commit and truncation
 
-    /** Entries below {@code lsn} are committed; false when that was known. */
+    /** Commits the entries below {@code lsn}. Returns false if they were already committed. */
     boolean advance(long lsn) {
         if (lsn <= commitLsn) {
             return false;
@@ -135,12 +135,12 @@ final class CommitState {
         return true;
     }
 
-    /** Tells the log what is committed, so that it counts nothing else as that. */
+    /** Passes the commit LSN to the log, so that the log does not treat later entries as committed. */
     void hold() {
         store.onCommitted(commitLsn);
     }
 
-    /** Cuts the log at {@code lsn}; partitions may have other rows afterwards. */
+    /** Truncates the log at {@code lsn}, which may renumber the partition rows. */
     void truncate(long lsn, long nowMs) throws IOException {
         List<UncommittedTail.Entry> rest = tail.below(lsn, store.partitions());
         List<Deletion> kept = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What followers are told when they fetch: that their log fits this one, where it parts from it, or why they get nothing. Changes nothing. Owned by the shard
- * thread.
+ * Computes the response to a follower's fetch: whether its log matches this one, where it diverges, or why the fetch is
+ * rejected. Has no side effects. Owned by the shard thread.
  */
 final class FetchAnswers {
     private final int shardId;
@@ -20,7 +20,7 @@ final class FetchAnswers {
     }
 
     /**
-     * Whether the follower has what its fetch says, as far as this log goes.
+     * Returns whether the fetch is valid and the follower's position matches this log.
      *
      * @param leader null unless this broker leads
      */
@@ -29,10 +29,10 @@ final class FetchAnswers {
     }
 
     /**
-     * The answer, without entries; whether they are to be added says {@link #hasEntriesFor}.
+     * Returns the response without entries. {@link #hasEntriesFor} determines whether to add them.
      *
      * @param leader null unless this broker leads
-     * @param assignment the newest one; null when there is none
+     * @param assignment the latest assignment, or null if there is none
      */
     ReplicaAnswer answer(LeaderState leader, ShardAssignment assignment, long commitLsn, ReplicaFetch fetch) {
         Errors error = refusal(leader, fetch);
@@ -53,7 +53,7 @@ final class FetchAnswers {
                 EntryRun.empty(fetch.fetchLsn()));
     }
 
-    /** Whether entries from {@code fetchLsn} on belong into this answer. */
+    /** Returns whether the response should include the entries from {@code fetchLsn} on. */
     boolean hasEntriesFor(ReplicaFetch fetch, ReplicaAnswer answer) {
         return answer.matches() && fetch.maxBytes() > 0 && fetch.fetchLsn() < store.nextLsn();
     }
@@ -70,7 +70,7 @@ final class FetchAnswers {
         return error;
     }
 
-    /** Decided from the epoch table alone (KIP-595). */
+    /** Detects a divergence from the epoch table alone (KIP-595). */
     private Optional<EpochEndLsn> divergence(ReplicaFetch fetch) {
         if (fetch.lastEpoch() == ReplicaFetch.CONTINUES || fetch.fetchLsn() == 0) {
             return Optional.empty();

@@ -1,12 +1,10 @@
 package io.braid.broker.shard.replica;
 
-/**
- * A fetcher's wish to hear of one partition. Called on the shard thread; must not block.
- */
+/** A fetcher's subscription to the updates of one partition. Called on the shard thread; must not block. */
 public interface FetchInterest {
-    /** Consumers may see {@code bytes} more of the partition. */
+    /** Called when {@code bytes} more of the partition become visible to consumers. */
     void onData(int bytes);
 
-    /** The partition's leadership or existence changed: a waiting fetch must look again. */
+    /** Called when the partition's leader changes or it is deleted, so that a waiting fetch checks again. */
     void onChange();
 }

@@ -12,10 +12,11 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Which fetchers are interested in which partitions of a shard.
+ * The interests of fetchers in the partitions of a shard.
  *
- * <p>An interest stays until it is removed, so that the cost of a fetch follows the partitions that have data and not those
- * that are subscribed. Partitions with data are found by their row, the others by name. Owned by the shard thread.
+ * <p>An interest stays registered until it is removed, so the cost of a fetch depends on the partitions with new data
+ * rather than on all subscribed partitions. Partitions with data are indexed by row, and the others by topic id and
+ * partition. Owned by the shard thread.
  */
 public final class FetchInterests {
     private record Key(Uuid topicId, int partition) {}
@@ -25,7 +26,7 @@ public final class FetchInterests {
     private final Int2ObjectHashMap<FetchInterest[]> byRow = new Int2ObjectHashMap<>();
     private final Map<Key, FetchInterest[]> withoutData = new HashMap<>();
 
-    /** Adds an interest once; {@code row} is -1 while the partition has no data. */
+    /** Adds an interest unless it is already registered; {@code row} is -1 while the partition has no data. */
     public void add(Uuid topicId, int partition, int row, FetchInterest interest) {
         if (row >= 0) {
             byRow.put(row, with(byRow.get(row), interest));
@@ -53,7 +54,7 @@ public final class FetchInterests {
         }
     }
 
-    /** Tells the fetchers of a partition that {@code bytes} more may be read. */
+    /** Notifies the fetchers of a partition that {@code bytes} more are readable. */
     public void data(Uuid topicId, int partition, int row, int bytes) {
         if (!withoutData.isEmpty()) {
             FetchInterest[] found = withoutData.remove(new Key(topicId, partition));
@@ -74,7 +75,7 @@ public final class FetchInterests {
         }
     }
 
-    /** The row's partition is gone: its fetchers look again and the row may be given to another partition. */
+    /** Wakes and removes the fetchers of a deleted partition, whose row may be reused. */
     public void rowRemoved(int row) {
         FetchInterest[] found = byRow.remove(row);
         if (found != null) {
@@ -84,7 +85,7 @@ public final class FetchInterests {
         }
     }
 
-    /** The topics are gone, with data or without: their fetchers look again, and are forgotten. */
+    /** Wakes and removes the fetchers of deleted topics, whether or not the topics had data. */
     public void topicsDeleted(Set<Uuid> topics, IntFunction<Uuid> topicOfRow) {
         removeIf(byRow, row -> topics.contains(topicOfRow.apply(row)));
         removeIf(withoutData, key -> topics.contains(key.topicId()));
@@ -106,12 +107,12 @@ public final class FetchInterests {
         withoutData.values().forEach(all -> Arrays.stream(all).forEach(action));
     }
 
-    /** Whether somebody may want to hear of a row. */
+    /** Returns whether any fetcher may be interested in a row. */
     public boolean has(int row) {
         return !withoutData.isEmpty() || byRow.containsKey(row);
     }
 
-    /** Forgets everybody: rows have other numbers. */
+    /** Removes all interests, because the rows have been renumbered. */
     public void clear() {
         byRow.clear();
         withoutData.clear();

@@ -3,17 +3,17 @@ package io.braid.broker.shard.replica;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Where a follower goes on, to be put into its next {@link ReplicaFetch}. Immutable.
+ * The position for a follower's next {@link ReplicaFetch}. Immutable.
  *
- * @param error NONE; UNKNOWN_SERVER_ERROR: entries were damaged, or there was no room for them: ask again from here after a
- *     while; OFFSET_OUT_OF_RANGE: the log has a hole, or the leader
- *     lacks what was committed here: copy a snapshot; NOT_LEADER_OR_FOLLOWER: this broker does not follow the
- *     shard, or KAFKA_STORAGE_ERROR: its log is offline: do not ask any more until told to follow again
- * @param leaderId who is followed, -1 when nobody leads or nobody is followed
- * @param leaderEpoch under which, -1 when nobody is followed
- * @param fetchLsn the end of its log
- * @param lastEpoch of its last entry, -1 when its log is empty
- * @param ackLsn every entry below is as safe as the {@code flush} setting wants
+ * @param error NONE if the follower can fetch. UNKNOWN_SERVER_ERROR: entries were corrupt or the disk was full, so
+ *     retry from here after a backoff. OFFSET_OUT_OF_RANGE: the log has a hole or the leader lacks entries that were
+ *     committed here, so copy a snapshot. NOT_LEADER_OR_FOLLOWER (this broker does not follow the shard) or
+ *     KAFKA_STORAGE_ERROR (its log is offline): stop fetching until instructed to follow again
+ * @param leaderId the followed leader, or -1 if there is none
+ * @param leaderEpoch the followed leader epoch, or -1 if the replica is not a follower
+ * @param fetchLsn the end of the follower's log
+ * @param lastEpoch the epoch of the follower's last entry, or -1 if its log is empty
+ * @param ackLsn all entries below this LSN are as durable as the {@code flush} setting requires
  */
 public record FollowerPosition(
         int shardId, Errors error, int leaderId, int leaderEpoch, long fetchLsn, int lastEpoch, long ackLsn) {
@@ -29,7 +29,7 @@ public record FollowerPosition(
         return error == Errors.NONE && leaderId >= 0;
     }
 
-    /** The fetch that asks from here on. */
+    /** Returns a fetch from this position. */
     public ReplicaFetch fetch(int brokerId, long brokerEpoch, int maxBytes) {
         return new ReplicaFetch(shardId, brokerId, brokerEpoch, leaderEpoch, fetchLsn, lastEpoch, ackLsn, maxBytes);
     }

@@ -1,8 +1,6 @@
 package io.braid.broker.shard.replica;
 
-/**
- * What a leader knows of one follower's incarnation in its own leader epoch. Owned by the shard thread.
- */
+/** The progress of one follower incarnation, as the leader sees it in its current epoch. Owned by the shard thread. */
 final class FollowerProgress {
     private final int brokerId;
     private final long brokerEpoch;
@@ -14,7 +12,11 @@ final class FollowerProgress {
     private long lastFetchMs;
     private long endAtLastFetch = Long.MAX_VALUE;
 
-    /** @param sinceMs begin of the time that the follower is given to catch up */
+    /**
+     * Starts tracking a follower.
+     *
+     * @param sinceMs the start of the period in which the follower must catch up
+     */
     FollowerProgress(int brokerId, long brokerEpoch, long sinceMs) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
@@ -29,17 +31,22 @@ final class FollowerProgress {
         return brokerEpoch;
     }
 
-    /** Whether its log was compared and found to be a prefix of the leader's. */
+    /** Returns whether the follower's log has been verified to be a prefix of the leader's. */
     boolean matched() {
         return matched;
     }
 
-    /** Every entry below is as safe there as the flush setting wants; 0 while nothing is known. */
+    /**
+     * Returns the LSN below which the follower's entries are as durable as the flush setting requires, or 0 if unknown.
+     */
     long ackLsn() {
         return ackLsn;
     }
 
-    /** A fetch whose place was compared with the leader's log: as Kafka does, it also tells when the follower caught up. */
+    /**
+     * Records a fetch whose position matches the leader's log. As in Kafka, it also determines when the follower last
+     * caught up.
+     */
     void onFetch(long ack, long leaderEndLsn, long nowMs) {
         matched = true;
         ackLsn = Math.max(ackLsn, ack);
@@ -53,8 +60,8 @@ final class FollowerProgress {
     }
 
     /**
-     * Time passes. A follower of an idle shard is not asked, so it counts as caught up for as long as it has everything; its lag
-     * begins with the next append.
+     * Updates the caught-up time. A follower of an idle shard sends no fetches for it, so it counts as caught up while
+     * it has all entries. Its lag starts with the next append.
      */
     void tick(long leaderEndLsn, long nowMs) {
         if (ackLsn >= leaderEndLsn) {
@@ -66,7 +73,7 @@ final class FollowerProgress {
         return ackLsn < leaderEndLsn && nowMs - lastCaughtUpMs > lagTimeMaxMs;
     }
 
-    /** Whether it had all that the leader had at some moment that is not long ago. */
+    /** Returns whether the follower had all of the leader's entries at some time since {@code sinceMs}. */
     boolean caughtUpSince(long sinceMs) {
         return matched && everCaughtUp && lastCaughtUpMs >= sinceMs;
     }

@@ -4,10 +4,11 @@ import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;
 
 /**
- * One leader's epoch as a follower sees it. Owned by the shard thread.
+ * A follower's state in one leader epoch. Owned by the shard thread.
  *
- * <p>The log is unmatched until the leader has gone along with its end. Until then it may be truncated; from then on, in this
- * epoch, never: what it gains comes from this leader, and a divergence that still arrives is a belated one.
+ * <p>The log is unmatched until the leader has accepted its end position, and may be truncated until then. Afterward it
+ * is never truncated in this epoch: all new entries come from this leader, so any divergence that still arrives is
+ * stale.
  */
 final class FollowerState {
     private final int leaderId;
@@ -40,7 +41,7 @@ final class FollowerState {
         matched = true;
     }
 
-    /** The leader lacks entries that are committed here: nothing of its answers fits. */
+    /** Records that the leader lacks entries that are committed here, so none of its responses can be applied. */
     void onBeyondRepair() {
         beyondRepair = true;
     }
@@ -49,7 +50,7 @@ final class FollowerState {
         return beyondRepair;
     }
 
-    /** Where to cut the log on the leader's word (KIP-595): the end of the last epoch that both can have in common. */
+    /** Returns the truncation LSN for a divergence (KIP-595): the end of the last epoch that both logs can share. */
     static long truncationPoint(EpochEndLsn leaders, EpochTable own, long nextLsn) {
         return Math.min(
                 leaders.endLsn(), own.endOf(leaders.leaderEpoch(), nextLsn).endLsn());

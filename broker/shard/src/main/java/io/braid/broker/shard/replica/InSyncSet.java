@@ -6,11 +6,12 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The in-sync set of a shard as its leader sees it: what is committed, and who else may be in it already.
+ * The ISR of a shard as its leader sees it: the committed members, plus those that may already have been added.
  *
- * <p>A proposed member counts from the moment it is proposed until the image shows a newer version of the shard, or the
- * proposal was refused and no other one can still be applied. A proposed removal counts when the image shows it. So every set
- * that a new leader may be elected from is covered by what {@link #union} names. Owned by the shard thread.
+ * <p>A proposed member counts from the time of the proposal until the image shows a newer version of the shard, or
+ * until the proposal is rejected and no other proposal can still be applied. A proposed removal takes effect only when
+ * the image shows it. {@link #union} therefore covers every set from which a new leader can be elected. Owned by the
+ * shard thread.
  */
 final class InSyncSet {
     private int version;
@@ -19,9 +20,9 @@ final class InSyncSet {
     private int[] union;
 
     private Command.AlterShard inFlight;
-    /** A proposal for this version may still be applied, although nobody waits for its answer. */
+    /** Whether a proposal for this version may still be applied, although its response is no longer awaited. */
     private boolean outcomeUnknown;
-    /** What was proposed is decided, and the image is still to show it. */
+    /** Whether the proposal has been decided but the image does not show the result yet. */
     private boolean awaitingImage;
 
     InSyncSet(int version, List<Integer> committed) {
@@ -30,7 +31,7 @@ final class InSyncSet {
         this.union = toArray();
     }
 
-    /** The set at the newest version of the shard that is known here. */
+    /** Returns the ISR at the latest known version of the shard. */
     List<Integer> committed() {
         return committed;
     }
@@ -39,12 +40,12 @@ final class InSyncSet {
         return version;
     }
 
-    /** Everybody whose copy an entry needs to be committed. */
+    /** Returns the replicas that must have an entry before it is committed. */
     int[] union() {
         return union;
     }
 
-    /** The image shows the shard at a version; one not newer changes nothing. */
+    /** Applies the ISR from an image, unless its version is not newer. */
     void onImage(int newVersion, List<Integer> newSet) {
         if (newVersion <= version) {
             return;
@@ -54,13 +55,13 @@ final class InSyncSet {
         settle();
     }
 
-    /** Whether a change may be proposed now: one at a time, and none while the image lags what was decided. */
+    /** Returns whether a change may be proposed: none is in flight, and the image reflects the last decision. */
     boolean mayPropose() {
         return inFlight == null && !awaitingImage;
     }
 
     /**
-     * Whether to propose although the wanted set is the committed one: only a newer version tells that a proposal with an unknown
+     * Returns whether to propose even an unchanged ISR. Only a newer version proves that a proposal with an unknown
      * outcome can no longer be applied.
      */
     boolean mustMoveOn() {
@@ -73,7 +74,7 @@ final class InSyncSet {
         union = toArray();
     }
 
-    /** The answer to a proposal; an answer to one for an older version is of no interest any more. */
+    /** Handles the response to a proposal, and ignores it if the proposal was for an older version. */
     void onResult(Command.AlterShard command, Errors error) {
         if (command.version() != version || !command.equals(inFlight)) {
             return;

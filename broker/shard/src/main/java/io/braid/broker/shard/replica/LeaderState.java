@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One leader epoch of this broker: the followers' progress, and the in-sync set that follows from it.
+ * The state of this broker in one leader epoch: the followers' progress and the resulting ISR.
  *
- * <p>It begins with nothing known of any follower, so that nothing of an earlier epoch counts. Owned by the shard thread.
+ * <p>It starts with no knowledge of any follower, so that no progress from an earlier epoch applies. Owned by the shard
+ * thread.
  */
 final class LeaderState {
-    /** After a proposal that was refused, or whose outcome is not known, before the next. */
+    /** The backoff after a proposal that was rejected or whose outcome is unknown. */
     private static final long RETRY_MS = 500;
 
     private final ReplicaConfig config;
@@ -24,8 +25,10 @@ final class LeaderState {
     private long proposeNotBeforeMs;
 
     /**
-     * @param epochStartLsn everything below was there when the epoch began, its own start entry included: once that much is
-     *     committed, all that earlier leaders committed is known to be
+     * Starts a leader epoch.
+     *
+     * @param epochStartLsn the end of the log when the epoch started, including its epoch start entry; once the
+     *     commit LSN reaches it, everything that earlier leaders committed is known to be committed
      */
     LeaderState(ReplicaConfig config, ShardAssignment assignment, long epochStartLsn, long nowMs) {
         this.config = config;
@@ -43,17 +46,17 @@ final class LeaderState {
         return epochStartLsn;
     }
 
-    /** Members of the committed in-sync set. */
+    /** Returns the size of the committed ISR. */
     int inSyncCount() {
         return inSync.committed().size();
     }
 
-    /** Whether the in-sync set is as large as min.insync.replicas wants, or as all replicas together if it wants more than there are. */
+    /** Returns whether the ISR satisfies min.insync.replicas, which is capped at the number of replicas. */
     boolean hasEnoughInSync(int minInSyncReplicas) {
         return inSyncCount() >= Math.min(minInSyncReplicas, assignment.settledReplicas());
     }
 
-    /** The same epoch in a newer image. */
+    /** Applies a newer assignment in the same epoch. */
     void assign(ShardAssignment newer, long nowMs) {
         assignment = newer;
         inSync.onImage(newer.version(), newer.inSync());
@@ -75,18 +78,18 @@ final class LeaderState {
 
     // ---- commit
 
-    /** True when no copy but this broker's counts. */
+    /** Returns whether this broker is the only replica that a commit requires. */
     boolean alone() {
         int[] union = inSync.union();
         return union.length == 0 || (union.length == 1 && union[0] == config.brokerId());
     }
 
-    /** Everybody whose copy an entry needs to be committed; another array when they are others. */
+    /** Returns the replicas that must have an entry before it is committed. The array is replaced when they change. */
     int[] awaited() {
         return inSync.union();
     }
 
-    /** What is safe on every member, this broker's own part given. */
+    /** Returns the LSN up to which all members have acknowledged, given this broker's own LSN. */
     long safeLsn(long ownLsn) {
         long safe = ownLsn;
         for (int member : inSync.union()) {
@@ -100,7 +103,7 @@ final class LeaderState {
 
     // ---- followers
 
-    /** Why a fetch is refused, whatever is in the log. */
+    /** Validates a fetch without regard to the log's contents, and returns the error or NONE. */
     Errors refusal(ReplicaFetch fetch) {
         if (fetch.leaderEpoch() != leaderEpoch()) {
             return fetch.leaderEpoch() < leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
@@ -112,24 +115,24 @@ final class LeaderState {
         return fetch.brokerEpoch() < progress.brokerEpoch() ? Errors.STALE_BROKER_EPOCH : Errors.NONE;
     }
 
-    /** Whether this very incarnation's log was compared with ours in this epoch. */
+    /** Returns whether the log of this exact incarnation has been matched with ours in this epoch. */
     boolean matched(ReplicaFetch fetch) {
         FollowerProgress progress = followers.get(fetch.brokerId());
         return progress != null && progress.brokerEpoch() == fetch.brokerEpoch() && progress.matched();
     }
 
-    /** A fetch that was not refused and does not diverge. */
+    /** Records a valid fetch that does not diverge. */
     void onFetch(ReplicaFetch fetch, long endLsn, long nowMs) {
         FollowerProgress progress = followers.get(fetch.brokerId());
         if (progress.brokerEpoch() < fetch.brokerEpoch()) {
-            // An incarnation that our image does not show yet: what the dead one had counts no more.
+            // Our image does not show this incarnation yet. The progress of the previous one no longer applies.
             progress = new FollowerProgress(fetch.brokerId(), fetch.brokerEpoch(), nowMs);
             followers.put(fetch.brokerId(), progress);
         }
         progress.onFetch(Math.min(fetch.ackLsn(), endLsn), endLsn, nowMs);
     }
 
-    // ---- the in-sync set
+    // ---- ISR
 
     void tick(long endLsn, long nowMs) {
         for (FollowerProgress progress : followers.values()) {
@@ -137,7 +140,7 @@ final class LeaderState {
         }
     }
 
-    /** The change that is due, if any; it counts as proposed from now on. */
+    /** Returns the next ISR change, if one is due, and marks it as proposed. */
     Optional<Command.AlterShard> proposal(long commitLsn, long endLsn, long nowMs) {
         if (followers.isEmpty() || !inSync.mayPropose() || nowMs < proposeNotBeforeMs) {
             return Optional.empty();
@@ -163,7 +166,11 @@ final class LeaderState {
         return Optional.of(command);
     }
 
-    /** @param error REQUEST_TIMED_OUT and the like when it is not known what became of it */
+    /**
+     * Handles the result of a proposal.
+     *
+     * @param error the result; REQUEST_TIMED_OUT and similar errors mean that the outcome is unknown
+     */
     void onProposalResult(Command.AlterShard command, Errors error, long nowMs) {
         inSync.onResult(command, error);
         if (error != Errors.NONE) {

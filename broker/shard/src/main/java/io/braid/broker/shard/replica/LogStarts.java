@@ -4,21 +4,26 @@ import io.braid.log.table.PartitionTable;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.util.Map;
 
-/** Where the partitions of a shard began for readers at one moment. Immutable; any thread. */
+/** A snapshot of the log start offsets that readers see in a shard. Immutable and usable from any thread. */
 public final class LogStarts {
-    /** Of a shard that has lost nothing. */
+    /** The log start offsets of a shard from which nothing has been deleted. */
     public static final LogStarts ZERO = new LogStarts(new PartitionTable().snapshot(), Map.of());
 
     private final PartitionTableSnapshot partitions;
     private final Map<Long, Long> uncommitted;
 
-    /** @param uncommitted by row, where readers see another log start than the table has, since its move may be taken back */
+    /**
+     * Creates a snapshot.
+     *
+     * @param uncommitted the visible log start offsets, by row, of partitions whose latest move is uncommitted and
+     *     may be truncated
+     */
     LogStarts(PartitionTableSnapshot partitions, Map<Long, Long> uncommitted) {
         this.partitions = partitions;
         this.uncommitted = uncommitted;
     }
 
-    /** First offset of a partition that counts. */
+    /** Returns the first visible offset of a partition. */
     public long of(long topicIdMsb, long topicIdLsb, int partition) {
         int row = partitions.size() == 0 ? -1 : partitions.find(topicIdMsb, topicIdLsb, partition);
         if (row < 0) {

@@ -5,14 +5,15 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The metadata against which a request's batches for one shard were validated. A batch can wait between validation and append, for example for a
- * decompression thread, an election or the transaction coordinator. The leader therefore checks this fence immediately before it appends.
+ * The metadata against which a request's batches for one shard were validated. A batch can wait between validation and
+ * append, for example for a decompression thread, an election or the transaction coordinator. The leader therefore
+ * checks this fence immediately before it appends.
  *
  * <p>Immutable.
  *
- * @param version of the image that the validation used
- * @param leaderEpoch of the shard in that image
- * @param newest supplies this broker's newest image; never blocks
+ * @param version the version of the image that the validation used
+ * @param leaderEpoch the shard's leader epoch in that image
+ * @param newest supplies this broker's latest image; never blocks
  */
 public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage> newest) {
     public static MetadataFence of(ClusterImage validated, int shardId, Supplier<ClusterImage> newest) {

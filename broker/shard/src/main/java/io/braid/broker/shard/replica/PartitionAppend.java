@@ -7,10 +7,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One partition's batch on its way into the log, and the answer to it.
+ * One partition's batch to append, and the result of the append.
  *
- * <p>Filled by an event loop, then owned by the shard thread until the append is done, then read by whoever
- * builds the response. The batch is a view of the request's frame and valid until the request is answered.
+ * <p>An event loop creates it, the shard thread owns it until the append completes, and the thread that builds the
+ * response then reads it. The batch is a slice of the request's frame and is valid until the response is sent.
  */
 public final class PartitionAppend {
     private static final long ANYWHERE = -1;
@@ -33,13 +33,15 @@ public final class PartitionAppend {
     private MetadataFence fence;
     /** Null for batches of internal topics. */
     private PartitionBudget budget;
-    /** Whether the error rests on what is not known to be committed. */
+    /** Whether the error depends on entries that are not known to be committed. */
     private boolean provisional;
 
     /**
-     * @param batch             one checked v2 batch, position at its first byte
-     * @param minInSyncReplicas in-sync replicas that acks=all asks for; 0 when the request does not
-     * @param logAppendTimeMs   the time set in the batch, or -1 when the producer's timestamps stand
+     * Creates an append.
+     *
+     * @param batch one validated v2 batch, positioned at its first byte
+     * @param minInSyncReplicas the number of in-sync replicas required for acks=all, or 0 for other requests
+     * @param logAppendTimeMs the timestamp set in the batch, or -1 if the producer's timestamps are kept
      */
     public PartitionAppend(Uuid topicId, int partition, ByteBuffer batch, int minInSyncReplicas, long logAppendTimeMs) {
         this.topicId = Objects.requireNonNull(topicId);
@@ -49,13 +51,13 @@ public final class PartitionAppend {
         this.logAppendTimeMs = logAppendTimeMs;
     }
 
-    /** Has the batch appended only if the partition ends at this offset. */
+    /** Makes the append conditional on the partition ending at this offset. */
     public PartitionAppend onlyAt(long offset) {
         onlyAt = offset;
         return this;
     }
 
-    /** Whether the batch may be appended where the partition ends. */
+    /** Returns whether the batch may be appended at the partition's end offset. */
     boolean fits(long offset) {
         return onlyAt == ANYWHERE || onlyAt == offset;
     }
@@ -66,7 +68,7 @@ public final class PartitionAppend {
         return this;
     }
 
-    /** Makes the append fail if it is the partition's first one and the budget is used up. */
+    /** Makes the append fail if it is the partition's first one and the budget is exhausted. */
     public PartitionAppend within(PartitionBudget partitions) {
         budget = partitions;
         return this;
@@ -113,22 +115,22 @@ public final class PartitionAppend {
         return error;
     }
 
-    /** A sentence for the client, or null. */
+    /** Returns the error message for the client, or null. */
     public String message() {
         return message;
     }
 
-    /** Offset of the first record, or -1 after an error. */
+    /** Returns the offset of the first record, or -1 after an error. */
     public long baseOffset() {
         return baseOffset;
     }
 
-    /** Where the partition's log starts, also after an error; -1 when the shard did not look. */
+    /** Returns the partition's log start offset, even after an error, or -1 if the shard did not look it up. */
     public long logStartOffset() {
         return logStartOffset;
     }
 
-    /** The entries below this LSN must be committed before acks=all is answered; -1 after an error. */
+    /** Returns the LSN below which entries must be committed before an acks=all response, or -1 after an error. */
     public long ackLsn() {
         return ackLsn;
     }
@@ -137,12 +139,12 @@ public final class PartitionAppend {
         return row;
     }
 
-    /** Where the partition ends, if the batch was refused because that is elsewhere than its producer wants; else -1. */
+    /** Returns the partition's end offset if a conditional append was rejected, otherwise -1. */
     public long end() {
         return end;
     }
 
-    /** The partition ends elsewhere, which holds once all entries below the LSN are committed. */
+    /** Rejects a conditional append. The result is final once all entries below the LSN are committed. */
     void endsAt(long offset, long lsn) {
         error = AppendCondition.REFUSED;
         message = "the partition ends at " + offset + ", not at " + onlyAt;
@@ -164,7 +166,7 @@ public final class PartitionAppend {
         ackLsn = lsnAfter;
     }
 
-    /** Answers with an error; the first one stands. */
+    /** Fails the append. The first error takes precedence. */
     public void fail(Errors why, String sentence) {
         if (error == Errors.NONE || provisional) {
             error = why;

@@ -21,7 +21,7 @@ public final class PartitionBudget {
         return partitions.get() * PARTITION_BYTES;
     }
 
-    /** Replaces the running count, which misses replicated and deleted partitions, by a count of all shards. */
+    /** Replaces the running count, which misses replicated and deleted partitions, with a count of all shards. */
     public void counted(long count) {
         partitions.set(count);
     }

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.collections.Long2LongHashMap;
 
-/**
- * Moves of log starts that are in the log and not committed: readers do not see them yet. Owned by the shard thread.
- */
+/** The uncommitted moves of log start offsets, which readers do not see yet. Owned by the shard thread. */
 final class PendingLogStarts {
     private record Move(long lsn, long idMsb, long idLsb, int partition, long from, long to) {}
 
@@ -19,12 +17,16 @@ final class PendingLogStarts {
     private final Long2LongHashMap visible = new Long2LongHashMap(NONE);
     private long takenBelow;
 
-    /** @param lsn moves before it are taken for committed */
+    /**
+     * Creates an empty set.
+     *
+     * @param lsn moves below this LSN are considered committed
+     */
     PendingLogStarts(long lsn) {
         takenBelow = lsn;
     }
 
-    /** The entry is in the log, or about to be applied; {@code from} is the log start before it. */
+    /** Records a move that is in the log or about to be applied; {@code from} is the previous log start offset. */
     void add(long lsn, PartitionTable partitions, int row, long from, long to) {
         if (to > from) {
             moves.add(new Move(
@@ -35,7 +37,7 @@ final class PendingLogStarts {
         }
     }
 
-    /** The log start that readers see. */
+    /** Returns the log start offset that readers see. */
     long visible(int row, long logStart) {
         if (visible.isEmpty()) {
             return logStart;
@@ -57,12 +59,12 @@ final class PendingLogStarts {
         }
     }
 
-    /** Behind the last entry whose move readers see: only entries before it have lost anything to them. */
+    /** Returns the LSN after the last move that readers see. Only entries below it can have deleted records. */
     long takenBelow() {
         return takenBelow;
     }
 
-    /** What readers see of all partitions. */
+    /** Returns the visible log start offsets of all partitions. */
     LogStarts all(PartitionTable partitions) {
         return new LogStarts(partitions.snapshot(), visible.isEmpty() ? Map.of() : Map.copyOf(visible));
     }
@@ -71,7 +73,7 @@ final class PendingLogStarts {
         visible.remove(row);
     }
 
-    /** The log was cut; rows may have other numbers. */
+    /** Rebuilds the state after a truncation, which may renumber the rows. */
     void onTruncated(long lsn, PartitionTable partitions) {
         List<Move> kept = new ArrayList<>(moves);
         moves.clear();

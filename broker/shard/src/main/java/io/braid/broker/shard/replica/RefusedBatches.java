@@ -25,7 +25,10 @@ final class RefusedBatches {
     /** Clients retry a request to a silent leader after 30 s. Until then a new leader accepts only sequence 0. */
     static final long AFTER_CHANGE_OF_LEADER_MS = 35_000;
 
-    /** Per generation. Evicting entries to make room could starve every producer, so further batches are rejected without an entry. */
+    /**
+     * The limit per generation. Evicting entries to make room could starve every producer, so further batches are
+     * rejected without an entry.
+     */
     static final int MAX_ENTRIES = 10_000;
 
     private static final long NOT_PROBED = -1;
@@ -51,7 +54,7 @@ final class RefusedBatches {
                     probeRound);
         }
 
-        /** False if {@code other} is null. */
+        /** Returns false if {@code other} is null. */
         boolean isAfter(Refused other) {
             return other != null && epoch == other.epoch && SequenceCheck.isShortlyAfter(sequence, other.sequence);
         }
@@ -99,7 +102,7 @@ final class RefusedBatches {
         probeRound++;
     }
 
-    /** This replica has replaced another leader, or an earlier run of itself. */
+    /** Called when this replica replaces another leader, or an earlier incarnation of itself. */
     void onChangeOfLeader(long nowMs) {
         invalidateProbes();
         leaderChanged = true;

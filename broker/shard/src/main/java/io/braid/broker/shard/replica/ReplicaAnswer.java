@@ -7,19 +7,20 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader's answer to a {@link ReplicaFetch}. Whoever has it owns its entries.
+ * A leader's response to a {@link ReplicaFetch}. Its holder owns its entries.
  *
- * @param error NONE; NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH: the images of the two differ, ask
- *     again when ours has caught up or after a while; STALE_BROKER_EPOCH: the follower's incarnation is over;
- *     OFFSET_OUT_OF_RANGE: the entries are gone below {@code startLsn}, copy a snapshot; KAFKA_STORAGE_ERROR
- * @param leaderId of the shard as far as the answering broker knows, or -1
- * @param leaderEpoch as far as the answering broker knows, or -1
- * @param commitLsn every entry below is committed
- * @param startLsn of the leader's log
- * @param endLsn of the leader's log when it was asked, or a little later; what a reply over the network does not say
- * @param divergence the follower has entries that the leader does not have: the last epoch of the leader's that is not above
- *     the follower's, and where it ends at the leader
- * @param entries from {@code fetchLsn} on; empty on an error or a divergence
+ * @param error NONE on success. NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH: the two
+ *     brokers have different images, so retry after a metadata update or a backoff. STALE_BROKER_EPOCH: the follower's
+ *     incarnation is outdated. OFFSET_OUT_OF_RANGE: the entries below {@code startLsn} are deleted, so copy a snapshot.
+ *     It can also be KAFKA_STORAGE_ERROR
+ * @param leaderId the shard's leader as the responding broker knows it, or -1
+ * @param leaderEpoch the leader epoch as the responding broker knows it, or -1
+ * @param commitLsn all entries below this LSN are committed
+ * @param startLsn the start of the leader's log
+ * @param endLsn the end of the leader's log at or shortly after the fetch; not transmitted over the network
+ * @param divergence present if the follower has entries that the leader lacks: the leader's last epoch that is not
+ *     above the follower's, and its end on the leader
+ * @param entries the entries from {@code fetchLsn} on; empty after an error or a divergence
  */
 public record ReplicaAnswer(
         int shardId,
@@ -37,17 +38,17 @@ public record ReplicaAnswer(
         Objects.requireNonNull(entries);
     }
 
-    /** True when the leader goes along with the follower, whether or not there are entries. */
+    /** Returns whether the leader accepted the follower's position, with or without entries. */
     public boolean matches() {
         return error == Errors.NONE && divergence.isEmpty();
     }
 
-    /** The same answer with entries; takes ownership of them. */
+    /** Returns a copy with entries, and takes ownership of them. */
     public ReplicaAnswer with(EntryRun found) {
         return new ReplicaAnswer(shardId, error, leaderId, leaderEpoch, commitLsn, startLsn, endLsn, divergence, found);
     }
 
-    /** The same state with an error in place of entries. */
+    /** Returns a copy with an error instead of entries. */
     public ReplicaAnswer failed(Errors why) {
         return new ReplicaAnswer(
                 shardId,

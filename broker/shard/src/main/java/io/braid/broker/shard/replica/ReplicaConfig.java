@@ -4,11 +4,11 @@ import io.braid.log.config.FlushMode;
 import java.util.Objects;
 
 /**
- * Settings of the replica core.
+ * The settings of the replica core.
  *
- * @param brokerId this broker
- * @param flush what counts as safe on a replica
- * @param lagTimeMaxMs lag after which a follower leaves the in-sync set
+ * @param brokerId the id of this broker
+ * @param flush the durability required before a replica acknowledges an entry
+ * @param lagTimeMaxMs the lag after which a follower is removed from the ISR
  */
 public record ReplicaConfig(int brokerId, FlushMode flush, long lagTimeMaxMs) {
     public ReplicaConfig {

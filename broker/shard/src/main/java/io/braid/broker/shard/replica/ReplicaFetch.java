@@ -1,15 +1,18 @@
 package io.braid.broker.shard.replica;
 
 /**
- * A follower asks its leader for the entries of one shard, and says what it has. Immutable.
+ * A follower's request for the entries of one shard, which also reports its position. Immutable.
  *
- * @param brokerId the follower
- * @param brokerEpoch its incarnation: progress of a dead one counts for nothing (KIP-903)
- * @param leaderEpoch under which it follows
- * @param fetchLsn the first entry that is wanted
- * @param lastEpoch leader epoch of the follower's entry before {@code fetchLsn}, -1 when that is 0; or {@link #CONTINUES}
- * @param ackLsn every entry below is as safe at the follower as the {@code flush} setting wants; at most {@code fetchLsn}
- * @param maxBytes of entries in the answer; one entry may exceed it; 0 for the state alone
+ * @param brokerId the follower's id
+ * @param brokerEpoch the follower's incarnation; the progress of an earlier one is ignored (KIP-903)
+ * @param leaderEpoch the leader epoch in which it follows
+ * @param fetchLsn the LSN of the first requested entry
+ * @param lastEpoch the leader epoch of the follower's entry before {@code fetchLsn}, -1 if that LSN is 0, or
+ *     {@link #CONTINUES}
+ * @param ackLsn all entries below this LSN are as durable on the follower as the {@code flush} setting requires; at
+ *     most {@code fetchLsn}
+ * @param maxBytes the maximum size of the entries in the response, which a single entry may exceed; 0 requests only
+ *     the state
  */
 public record ReplicaFetch(
         int shardId,
@@ -21,9 +24,9 @@ public record ReplicaFetch(
         long ackLsn,
         int maxBytes) {
     /**
-     * For {@code lastEpoch}: {@code fetchLsn} goes on where an answer ended that this leader gave to this follower in this
-     * leader epoch, so that there is nothing to compare. Whoever keeps several requests on their way asks so, because the
-     * follower has not appended yet what comes before.
+     * A value of {@code lastEpoch} which means that {@code fetchLsn} continues a response from this leader to this
+     * follower in this leader epoch, so the logs need no comparison. Pipelined fetches use it, because the follower has
+     * not appended the preceding entries yet.
      */
     public static final int CONTINUES = -2;
 

@@ -1,22 +1,24 @@
 package io.braid.broker.shard.replica;
 
 /**
- * Kafka's rules for an idempotent producer's sequence numbers (KIP-98, KIP-360).
+ * Kafka's rules for the sequence numbers of idempotent producers (KIP-98, KIP-360).
  *
- * <p>Pure. Sequences run from 0 to {@link Integer#MAX_VALUE} and wrap to 0; a batch is in order when its first
- * sequence follows the last one that the partition has of the same producer epoch.
+ * <p>Pure. Sequences run from 0 to {@link Integer#MAX_VALUE} and wrap to 0. A batch is in order if its first sequence
+ * follows the partition's last sequence from the same producer epoch.
  */
 final class SequenceCheck {
-    /** What becomes of a batch. */
+    /** The result of checking a batch. */
     enum Verdict {
-        /** Next in order, or the first of this epoch. */
+        /** The batch is next in order, or the first of its epoch. */
         IN_ORDER,
-        /** The very batch that was appended last. */
+        /** The batch is a duplicate of the last appended one. */
         DUPLICATE_OF_LAST,
-        /** Not after the last one: a repetition of an earlier batch if the log has it, else out of order. */
+        /**
+         * The batch does not follow the last one. It is a duplicate if the log contains it, and out of order otherwise.
+         */
         MAYBE_EARLIER,
         OUT_OF_ORDER,
-        /** From a producer epoch that a newer one has fenced. */
+        /** A newer producer epoch has fenced the batch's epoch. */
         FENCED
     }
 
@@ -24,7 +26,7 @@ final class SequenceCheck {
 
     private SequenceCheck() {}
 
-    /** For a producer that the partition knows by {@code knownEpoch}, {@code lastSequence}. */
+    /** Checks a batch from a producer whose last known state is {@code knownEpoch} and {@code lastSequence}. */
     static Verdict check(
             short knownEpoch, int lastSequence, int lastBatchRecords, short epoch, int firstSequence, int records) {
         if (epoch < knownEpoch) {
@@ -42,13 +44,13 @@ final class SequenceCheck {
         return Verdict.MAYBE_EARLIER;
     }
 
-    /** Whether {@code sequence} comes after {@code other} by no more than a producer can have on its way. */
+    /** Returns whether {@code sequence} follows {@code other} by no more than a producer can have in flight. */
     static boolean isShortlyAfter(int sequence, int other) {
         int distance = (sequence - other) & Integer.MAX_VALUE;
         return distance > 0 && distance < MAX_IN_FLIGHT_RECORDS;
     }
 
-    /** The sequence {@code by} places after {@code sequence}. */
+    /** Returns the sequence that is {@code by} steps after {@code sequence}. */
     static int next(int sequence, int by) {
         return (int) ((sequence + (long) by) & Integer.MAX_VALUE);
     }

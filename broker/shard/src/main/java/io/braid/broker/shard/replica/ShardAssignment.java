@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an image says of one shard, as far as its replicas need it. Immutable.
+ * The metadata of one shard that its replicas need. Immutable.
  *
- * @param leader broker id, or {@link ShardImage#NO_LEADER}
- * @param version of the shard; an in-sync set is altered against it
- * @param replicas all of them, the preferred leader first
- * @param inSync broker ids
- * @param metadataVersion of the image
- * @param settledReplicas how many replicas there are without those that a move is adding
- * @param countsRecords whether new entries of the log count their records, as all brokers know of that
+ * @param leader the leader's broker id, or {@link ShardImage#NO_LEADER}
+ * @param version the shard's version, on which ISR changes are conditional
+ * @param replicas all replicas, with the preferred leader first
+ * @param inSync the broker ids in the ISR
+ * @param metadataVersion the version of the image
+ * @param settledReplicas the number of replicas, excluding those that a move is adding
+ * @param countsRecords whether new log entries use one LSN per record, which requires support on all brokers
  */
 public record ShardAssignment(
         int shardId,
@@ -33,7 +33,7 @@ public record ShardAssignment(
         inSync = List.copyOf(inSync);
     }
 
-    /** A shard that does not move, and says nothing new of its entries. */
+    /** Creates the assignment of a shard that is not moving and uses one LSN per entry. */
     public ShardAssignment(
             int shardId,
             int leader,
@@ -48,8 +48,8 @@ public record ShardAssignment(
     /**
      * A broker that holds a replica.
      *
-     * @param brokerEpoch its current incarnation, -1 when it is not registered
-     * @param unfenced whether it may be in sync
+     * @param brokerEpoch its current incarnation, or -1 if it is not registered
+     * @param unfenced whether it is eligible for the ISR
      */
     public record Replica(int brokerId, long brokerEpoch, boolean unfenced) {}
 
@@ -66,7 +66,7 @@ public record ShardAssignment(
                 image.metadataVersion() >= MetadataVersion.PREFIXES);
     }
 
-    /** The replica on a broker, if it has one. */
+    /** Returns the replica on a broker, if there is one. */
     public Optional<Replica> replica(int brokerId) {
         for (Replica replica : replicas) {
             if (replica.brokerId() == brokerId) {
@@ -76,19 +76,19 @@ public record ShardAssignment(
         return Optional.empty();
     }
 
-    /** Whether the log has, or may have, copies elsewhere. */
+    /** Returns whether the log has, or may have, replicas on other brokers. */
     public boolean replicated() {
         return replicas.size() > 1 || inSync.size() > 1;
     }
 
-    /** Whether a broker has somebody to follow. */
+    /** Returns whether the broker is a replica of this shard and has a leader to follow. */
     public boolean followedBy(int brokerId) {
         return leader != ShardImage.NO_LEADER
                 && leader != brokerId
                 && replica(brokerId).isPresent();
     }
 
-    /** Whether two images say the same of the shard. */
+    /** Returns whether two images have the same assignment for the shard. */
     public boolean sameAs(ShardAssignment other) {
         return leader == other.leader
                 && leaderEpoch == other.leaderEpoch

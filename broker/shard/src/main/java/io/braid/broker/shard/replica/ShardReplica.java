@@ -16,19 +16,19 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The replica of one shard on one broker: as a leader it checks batches, gives out offsets, appends, answers followers and
- * commits; as a follower it takes over the leader's entries; as neither it keeps its log.
+ * The replica of one shard on one broker. As a leader, it validates batches, assigns offsets, appends, serves followers
+ * and commits. As a follower, it appends the leader's entries. Without a role, it only keeps its log.
  *
- * <p>A pure core: it knows no clock, thread, socket or file; time comes in, answers go out. Whoever drives it calls
- * {@link #advanceCommit} after appends and fetches, as often as it likes to hear of commits, and {@link #tick} about ten times a
- * second. An {@link IOException} that is not a {@link LogFullException} means that the log is unusable: the replica must be left
- * alone from then on. Owned by the shard thread.
+ * <p>This is a pure core without clocks, threads, sockets or files: time is a parameter, and responses are return
+ * values. The caller invokes {@link #advanceCommit} after appends and fetches, as often as it wants to observe commits,
+ * and {@link #tick} about ten times per second. An {@link IOException} other than {@link LogFullException} means that
+ * the log is unusable, and the replica must not be used again. Owned by the shard thread.
  */
 public final class ShardReplica {
     static final int NO_EPOCH = -1;
-    /** Control batches in a document, about 1 MiB. */
+    /** The maximum number of control batches in one document, which is about 1 MiB. */
     private static final int MAX_ENDS = 1 << 13;
-    /** Staged bytes after which a document is appended although more batches are at hand. */
+    /** The staged size at which a document is appended even if more batches are waiting. */
     private static final int MAX_DOCUMENT_BYTES = 1 << 20;
 
     private final int shardId;
@@ -42,7 +42,7 @@ public final class ShardReplica {
     private ShardAssignment assignment;
     /** Null unless this broker leads. */
     private LeaderState leader;
-    /** Null unless this broker follows somebody. */
+    /** Null unless this broker follows a leader. */
     private FollowerState follower;
 
     private long appendedBatches;
@@ -61,8 +61,9 @@ public final class ShardReplica {
     // ---- role
 
     /**
-     * Follows a newer image; an older one changes nothing. A new leader of a replicated shard that has entries appends the start of
-     * its epoch at once; in a shard without entries, or without other replicas, it goes before the first append.
+     * Applies an assignment, unless it is older than the current one. A new leader of a replicated, non-empty shard
+     * appends its epoch start entry immediately. In an empty or unreplicated shard, that entry precedes the first
+     * append.
      */
     public void assign(ShardAssignment newer, long nowMs) throws IOException {
         if (assignment != null && newer.version() < assignment.version()) {
@@ -89,7 +90,7 @@ public final class ShardReplica {
         }
     }
 
-    /** Gives up whatever role there is: the broker ends, or the log is of no use. */
+    /** Gives up any role, because the broker is shutting down or the log is unusable. */
     public void resign() {
         leader = null;
         follower = null;
@@ -109,7 +110,7 @@ public final class ShardReplica {
             try {
                 appendEntries(nowMs);
             } catch (LogFullException e) {
-                // It goes before the first append that finds room.
+                // The epoch start entry will precede the first append that succeeds.
                 leader = new LeaderState(config, assignment, before, nowMs);
             }
         }
@@ -128,19 +129,19 @@ public final class ShardReplica {
         return leader != null;
     }
 
-    /** Whether this broker holds a replica that it does not lead. */
+    /** Returns whether this broker holds a replica that it does not lead. */
     public boolean isFollower() {
         return assignment != null
                 && leader == null
                 && assignment.replica(config.brokerId()).isPresent();
     }
 
-    /** Whether this broker could be the shard's next leader: it follows, and is in sync. */
+    /** Returns whether this broker is an in-sync follower and so could become the next leader. */
     public boolean electable() {
         return isFollower() && assignment.inSync().contains(config.brokerId());
     }
 
-    /** Newest leader epoch that this replica has heard of, -1 when none. */
+    /** Returns the latest leader epoch that this replica knows, or -1. */
     public int leaderEpoch() {
         return assignment == null ? NO_EPOCH : assignment.leaderEpoch();
     }
@@ -148,10 +149,11 @@ public final class ShardReplica {
     // ---- appends
 
     /**
-     * Checks batches, sets their offsets and leader epoch in place, and appends them: as one document, unless that gets too large or a
-     * partition has several. Afterwards each carries an error, or is in the log, or is a duplicate with its first offsets.
+     * Validates batches, sets their offsets and leader epoch in place, and appends them. They form one document unless
+     * it would be too large or a partition has several batches. Afterward each batch has an error, is in the log, or is
+     * a duplicate with its original offsets.
      *
-     * @throws IOException some were not appended; each of those carries an error
+     * @throws IOException if some batches were not appended; each of those has an error
      */
     public void append(List<PartitionAppend> appends, long nowMs) throws IOException {
         int next = 0;
@@ -188,7 +190,7 @@ public final class ShardReplica {
         }
     }
 
-    /** Sends a batch away for a reason that passes; its producer is expected to send it again. */
+    /** Rejects a batch with a retriable error. Its producer is expected to resend it. */
     public void refuse(PartitionAppend append, Errors error, String message) {
         int row = rowOf(append);
         refused.add(append, row, store.producers());
@@ -196,7 +198,7 @@ public final class ShardReplica {
         append.fail(error, message);
     }
 
-    /** Batches for this shard were rejected without a call of {@link #refuse}. */
+    /** Records that batches for this shard were rejected without a call to {@link #refuse}. */
     public void onBatchesDropped() {
         refused.invalidateProbes();
     }
@@ -242,22 +244,22 @@ public final class ShardReplica {
         staging.forget();
     }
 
-    /** Batches that {@link #append} has appended so far. */
+    /** Returns the number of batches that {@link #append} has appended. */
     public long appendedBatches() {
         return appendedBatches;
     }
 
-    /** How many records they have, by their offsets. */
+    /** Returns the number of records in those batches, based on their offsets. */
     public long appendedRecords() {
         return appendedRecords;
     }
 
-    /** What they took in the log. */
+    /** Returns the size of those batches in the log. */
     public long appendedBytes() {
         return appendedBytes;
     }
 
-    /** Appends an entry that moves a partition's log start; it takes effect when it is committed. */
+    /** Appends an entry that moves a partition's log start offset. It takes effect when it is committed. */
     public void appendLogStart(Uuid topicId, int partition, long newLogStart, long nowMs) throws IOException {
         staging.startEpochIfNew(leader.leaderEpoch());
         staging.entries()
@@ -276,7 +278,7 @@ public final class ShardReplica {
         commitAtOnce();
     }
 
-    /** Appends an entry that ends a deleted topic's data in this shard; it takes effect when it is committed. */
+    /** Appends an entry that deletes a topic's data from this shard. It takes effect when it is committed. */
     public void appendTopicDeleted(Uuid topicId, long nowMs) throws IOException {
         staging.startEpochIfNew(leader.leaderEpoch());
         staging.entries()
@@ -290,11 +292,12 @@ public final class ShardReplica {
     }
 
     /**
-     * Appends a control batch to each of some partitions, in which the producer has a transaction open. Very many are several documents: what fails
-     * between them leaves some open.
+     * Appends a transaction marker to each of the partitions, in which the producer has an open transaction. A large
+     * number of markers spans several documents, so a failure may leave the transaction open in some partitions.
      *
-     * @param rows of the partitions
-     * @param end a control batch as {@link io.braid.protocol.records.EndOfTransaction} makes it; each partition gets a copy
+     * @param rows the rows of the partitions
+     * @param end a control batch from {@link io.braid.protocol.records.EndOfTransaction}, which is copied for each
+     *     partition
      */
     public void appendEnds(int[] rows, ByteBuffer end, long nowMs) throws IOException {
         for (int from = 0; from < rows.length; from += MAX_ENDS) {
@@ -327,7 +330,7 @@ public final class ShardReplica {
         }
     }
 
-    /** Whether the topic's deletion is in the log and not yet committed. */
+    /** Returns whether the topic's deletion is in the log but not yet committed. */
     public boolean isDying(Uuid topicId) {
         return commit.isDying(topicId);
     }
@@ -335,20 +338,24 @@ public final class ShardReplica {
     // ---- commit
 
     /**
-     * Commits what every member of the in-sync set has, whether committed or proposed; a leader's own part counts by the flush mode.
+     * Commits the entries that every committed or proposed ISR member has. The flush mode determines the leader's own
+     * position.
      *
-     * @return true when the commit LSN rose, on a leader; a follower's rises with {@link #apply}
+     * @return whether the commit LSN advanced on a leader; on a follower, {@link #apply} advances it
      */
     public boolean advanceCommit() {
         return leader != null && commit.advance(leader.safeLsn(ownLsn()));
     }
 
-    /** Everybody whose copy an entry needs to be committed, on a leader; another array when they are others. */
+    /**
+     * Returns, on a leader, the replicas that must have an entry before it is committed. The array is replaced when
+     * they change.
+     */
     public int[] awaited() {
         return leader.awaited();
     }
 
-    /** Entries with a smaller LSN are committed. */
+    /** Returns the LSN below which all entries are committed. */
     public long commitLsn() {
         return commit.commitLsn();
     }
@@ -357,94 +364,97 @@ public final class ShardReplica {
         return store.nextLsn();
     }
 
-    /** Entries below are as safe on this broker as the flush mode wants. */
+    /** Returns the LSN below which this broker's entries are as durable as the flush mode requires. */
     public long ownLsn() {
         return config.flush() == FlushMode.GROUP ? Math.min(store.durableLsn(), store.nextLsn()) : store.nextLsn();
     }
 
-    /** First offset that consumers may not see yet; the log start while {@link #highWatermarksKnown} is false. */
+    /** Returns the partition's high watermark, or its log start offset while {@link #highWatermarksKnown} is false. */
     public long highWatermark(int row) {
         return commit.highWatermark(row);
     }
 
-    /** First offset that consumers may not see who want committed transactions only. */
+    /** Returns the first offset that read_committed consumers may not see. */
     public long lastStableOffset(int row) {
         return Math.max(logStartOffset(row), store.transactions().lastStableOffset(row, highWatermark(row)));
     }
 
-    /** First offset that consumers see. */
+    /** Returns the first offset that consumers see. */
     public long logStartOffset(int row) {
         return commit.logStartOffset(row);
     }
 
-    /** Only entries below this LSN may have lost records that {@link #logStarts} tells of. Grows whenever readers see a log start moved. */
+    /**
+     * Returns the LSN below which entries may contain records that {@link #logStarts} hides. It increases whenever a
+     * move of a log start offset becomes visible.
+     */
     public long logStartsTakenBelow() {
         return commit.logStartsTakenBelow();
     }
 
-    /** Where all partitions begin now, for any thread. */
+    /** Returns a snapshot of all log start offsets that any thread can use. */
     public LogStarts logStarts() {
         return commit.logStarts();
     }
 
-    /** False from opening a log until everything that was in it is known to be committed, or is truncated. */
+    /** Returns false until all entries that were in the log at open time are known to be committed or are truncated. */
     public boolean highWatermarksKnown() {
         return commit.known();
     }
 
     /**
-     * Whether a leader knows of everything that earlier leaders committed (KIP-207): until then its high watermarks may be behind
-     * what clients have seen.
+     * Returns whether this leader knows everything that earlier leaders committed (KIP-207). Until then, its high
+     * watermarks may be lower than those that clients have seen.
      */
     public boolean settled() {
         return leader != null && commit.known() && commit.commitLsn() >= leader.epochStartLsn();
     }
 
-    /** The answer to an append with acks=all that is committed: NONE, unless the in-sync set has shrunk below what it asks for. */
+    /** Completes a committed acks=all append, and fails it if the ISR has shrunk below its minimum. */
     public void complete(PartitionAppend append) {
         if (append.error() == Errors.NONE && leader != null && !leader.hasEnoughInSync(append.minInSyncReplicas())) {
             append.fail(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, notEnough(append));
         }
     }
 
-    /** Whether this broker leads, with as many in-sync replicas as {@code min.insync.replicas} wants. */
+    /** Returns whether this broker leads and the ISR satisfies {@code min.insync.replicas}. */
     public boolean hasEnoughInSync(int minInSyncReplicas) {
         return leader != null && leader.hasEnoughInSync(minInSyncReplicas);
     }
 
-    /** The partition's row, or -1 when it has no data here. */
+    /** Returns the partition's row, or -1 if it has no data in this shard. */
     public int find(Uuid topicId, int partition) {
         return store.partitions().find(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition);
     }
 
     /**
-     * Entries below are committed and on every member of the in-sync set: no replica that is eligible asks for them one by one any more. A follower
-     * goes by what it was told is committed, as every member has that.
+     * Returns the LSN below which entries are committed and on every ISR member, so that no eligible replica will fetch
+     * them again. A follower uses the commit LSN from its leader, because every member has those entries.
      */
     public long rewriteBelowLsn() {
         return leader == null ? commit.commitLsn() : Math.min(commit.commitLsn(), leader.safeLsn(store.nextLsn()));
     }
 
-    // ---- a leader and its followers
+    // ---- leader side
 
-    /** Notes what a follower has. A fetch that {@link #answer} refuses, or that diverges, counts for nothing. */
+    /** Records a follower's position. A fetch that {@link #answer} rejects, or that diverges, is ignored. */
     public void onFetch(ReplicaFetch fetch, long nowMs) {
         if (answers.fits(leader, fetch)) {
             leader.onFetch(fetch, store.nextLsn(), nowMs);
         }
     }
 
-    /** The answer to a fetch, without entries; whether they are to be added says {@link #hasEntriesFor}. */
+    /** Returns the response to a fetch, without entries. {@link #hasEntriesFor} determines whether to add them. */
     public ReplicaAnswer answer(ReplicaFetch fetch) {
         return answers.answer(leader, assignment, commit.commitLsn(), fetch);
     }
 
-    /** Whether entries from {@code fetchLsn} on belong into this answer. */
+    /** Returns whether the response should include the entries from {@code fetchLsn} on. */
     public boolean hasEntriesFor(ReplicaFetch fetch, ReplicaAnswer answer) {
         return answers.hasEntriesFor(fetch, answer);
     }
 
-    /** Time passes: followers that have everything have caught up. */
+    /** Advances time, and marks the followers that have all entries as caught up. */
     public void tick(long nowMs) {
         refused.tick(nowMs);
         if (leader != null) {
@@ -453,17 +463,17 @@ public final class ShardReplica {
     }
 
     /**
-     * The change to the in-sync set that is due, if any. Whoever takes it submits it and brings the result to
-     * {@link #onProposalResult}; there is no other one before.
+     * Returns the next ISR change, if one is due. The caller submits it and passes the result to
+     * {@link #onProposalResult}; no other change is proposed until then.
      */
     public Optional<Command.AlterShard> proposal(long nowMs) {
         return leader == null ? Optional.empty() : leader.proposal(commit.commitLsn(), store.nextLsn(), nowMs);
     }
 
     /**
-     * What became of a proposal.
+     * Handles the result of a proposal.
      *
-     * @param error REQUEST_TIMED_OUT when that is not known
+     * @param error the result, or REQUEST_TIMED_OUT if the outcome is unknown
      */
     public void onProposalResult(Command.AlterShard command, Errors error, long nowMs) {
         if (leader != null && command.leaderEpoch() == leader.leaderEpoch()) {
@@ -471,11 +481,11 @@ public final class ShardReplica {
         }
     }
 
-    // ---- a follower and its leader
+    // ---- follower side
 
     /**
-     * Where this replica goes on to follow. OFFSET_OUT_OF_RANGE when its leader does not have entries that were committed, as after an
-     * unclean election: then the whole log has to be replaced by a copy.
+     * Returns this follower's fetch position. The error is OFFSET_OUT_OF_RANGE if the leader lacks committed entries,
+     * as after an unclean election, in which case the entire log must be replaced with a snapshot.
      */
     public FollowerPosition position() {
         if (!isFollower()) {
@@ -493,13 +503,14 @@ public final class ShardReplica {
     }
 
     /**
-     * Takes a leader's answer: truncates, or appends and notes what is committed. An answer from another epoch, an error, and
-     * entries that do not fit the end of the log are dropped. Takes ownership of the entries. The answers to one incarnation's
-     * fetches must not reach another incarnation.
+     * Applies a leader's response: truncates the log, or appends entries and records the commit LSN. Errors, responses
+     * from another epoch, and entries that do not start at the end of the log are dropped. Takes ownership of the
+     * entries. Responses to one incarnation's fetches must not be passed to another incarnation.
      *
-     * @return true when the log was truncated: rows of partitions may have other numbers
-     * @throws io.braid.log.entry.CorruptRunException nothing was appended; ask again
-     * @throws LogFullException nothing was appended; ask again later
+     * @return whether the log was truncated, which may renumber the partition rows
+     * @throws io.braid.log.entry.CorruptRunException if the entries are corrupt; nothing was appended, so fetch
+     *     them again
+     * @throws LogFullException if the disk is full; nothing was appended, so fetch them again later
      */
     public boolean apply(ReplicaAnswer answer, long nowMs) throws IOException {
         boolean meant =
@@ -533,7 +544,7 @@ public final class ShardReplica {
         return true;
     }
 
-    /** What was appended for the leader. */
+    /** Tracks the entries that were replicated from the leader. */
     private final class Taken implements AppliedEntries {
         @Override
         public void onBatch(long lsn, int partitionRow, long startOffset, long endOffset, int bytes) {
@@ -556,7 +567,7 @@ public final class ShardReplica {
 
     // ---- helpers
 
-    /** Appends what is staged, whose LSNs are known from then on. */
+    /** Appends the staged entries, which assigns their LSNs. */
     private void appendEntries(long nowMs) throws IOException {
         try {
             store.append(staging.entries(), nowMs);
@@ -565,7 +576,7 @@ public final class ShardReplica {
         }
     }
 
-    /** Without other members, what is appended is committed; true then. */
+    /** Commits the appended entries immediately if the ISR has no other members, and returns whether it did. */
     private boolean commitAtOnce() {
         if (config.flush() == FlushMode.GROUP || !leader.alone() || commit.hasTail()) {
             return false;
@@ -575,11 +586,10 @@ public final class ShardReplica {
     }
 
     private static String tooLarge(PartitionAppend append) {
-        return "batch of " + append.batch().remaining()
-                + " bytes: whatever max.message.bytes says, the broker stores up to " + EntryBatch.MAX_BATCH_BYTES;
+        return "the batch has " + append.batch().remaining() + " bytes, but regardless of max.message.bytes, the broker stores at most " + EntryBatch.MAX_BATCH_BYTES;
     }
 
     private String notEnough(PartitionAppend append) {
-        return "min.insync.replicas=" + append.minInSyncReplicas() + ", in sync: " + leader.inSyncCount();
+        return "min.insync.replicas=" + append.minInSyncReplicas() + ", but the ISR size is " + leader.inSyncCount();
     }
 }

@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.util.OptionalLong;
 
 /**
- * What the replica core needs of a shared log; a simulation puts a model of a disk behind it.
+ * The shared log as the replica core sees it. The simulation implements it with a disk model.
  *
- * <p>Entries are applied to the tables when they are appended, and taken back when they are truncated. What they end is removed for
- * good only below what {@link #onCommitted} says; until that is called for the first time after opening, everything counts as
- * committed when it is appended. Owned by the shard thread.
+ * <p>Entries are applied to the tables when they are appended, and reverted when they are truncated. The data that they
+ * delete is removed permanently only below the LSN passed to {@link #onCommitted}. Until the first such call after
+ * opening, every entry counts as committed when it is appended. Owned by the shard thread.
  */
 public interface ShardStore {
     PartitionTable partitions();
@@ -26,51 +26,59 @@ public interface ShardStore {
 
     EpochTable epochs();
 
-    /** Lowest LSN from which all entries can be read. */
+    /** Returns the lowest LSN from which all entries can be read. */
     long startLsn();
 
-    /** LSN that the next entry gets. */
+    /** Returns the LSN of the next entry. */
     long nextLsn();
 
-    /** Entries below this LSN survive a power cut. */
+    /** Returns the LSN below which entries survive a power failure. */
     long durableLsn();
 
-    /** From now on a batch that {@link #append} writes takes an LSN for each of its offsets; before, and every other entry, one. */
+    /**
+     * Makes each batch that {@link #append} writes from now on use one LSN per offset. Earlier batches and all other
+     * entries use one LSN each.
+     */
     void countRecords();
 
     /**
-     * Appends the entries, gives them their LSNs, and applies them to the tables.
+     * Appends the entries, assigns their LSNs, and applies them to the tables.
      *
      * @return the LSN of the first entry
-     * @throws IOException nothing was appended and the tables are as they were
+     * @throws IOException if nothing was appended; the tables are unchanged
      */
     long append(EntryBatch entries, long nowMs) throws IOException;
 
     /**
-     * Appends entries as they came from another replica, which begin with {@link #nextLsn}, and applies them as
-     * {@link #append} does. Takes ownership of the run.
+     * Appends entries from another replica, which must start at {@link #nextLsn}, and applies them like
+     * {@link #append}. Takes ownership of the run.
      *
-     * @throws io.braid.log.entry.CorruptRunException nothing was appended
-     * @throws IOException nothing was appended; the log is unusable, or short of space
-     *     ({@link io.braid.log.disk.LogFullException})
+     * @throws io.braid.log.entry.CorruptRunException if the run is corrupt; nothing was appended
+     * @throws IOException if the log is unusable or out of space ({@link io.braid.log.disk.LogFullException});
+     *     nothing was appended
      */
     void appendReplicated(EntryRun run, long nowMs, AppliedEntries listener) throws IOException;
 
     /**
-     * Drops all entries from {@code lsn} on, durably. Partitions may have other rows afterwards.
+     * Durably removes all entries from {@code lsn} on, which may renumber the partition rows.
      *
-     * @param lsn not below what is committed
+     * @param lsn the new end of the log, which must not be below the commit LSN
      */
     void truncateTo(long lsn, long nowMs) throws IOException;
 
-    /** Entries below this LSN are committed: they are never truncated, and what they end may be removed. */
+    /**
+     * Marks the entries below this LSN as committed. They are never truncated, and the data that they delete may be
+     * removed.
+     */
     void onCommitted(long lsn);
 
     /**
-     * Base offset of an earlier batch with the same producer, epoch and sequences, among the last five or so of that producer.
+     * Finds an earlier batch with the same producer, epoch and sequences among about the last five batches of that
+     * producer.
      *
-     * @param newestOffset last offset of the producer's newest batch
-     * @return empty when there is none, {@link io.braid.log.read.PartitionView#GAVE_UP} when nobody can say
+     * @param newestOffset the last offset of the producer's newest batch
+     * @return the batch's base offset, empty if there is no such batch, or
+     *     {@link io.braid.log.read.PartitionView#GAVE_UP} if the search was inconclusive
      */
     OptionalLong findBatch(
             int partitionRow, long producerId, short epoch, int firstSequence, int lastSequence, long newestOffset)

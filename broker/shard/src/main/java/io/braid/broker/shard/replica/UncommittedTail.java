@@ -10,29 +10,30 @@ import org.agrona.collections.LongArrayList;
 /**
  * The partitions that have entries above the commit LSN, with their high watermarks.
  *
- * <p>A partition without such entries is not in here: its high watermark is its log end. Owned by the shard thread.
+ * <p>A partition without such entries is not tracked, because its high watermark is its log end offset. Owned by the
+ * shard thread.
  */
 final class UncommittedTail {
     private static final long NONE = Long.MIN_VALUE;
-    /** LSN, partition row, offset after the entry's batch, bytes of the batch. */
+    /** The values per entry: LSN, partition row, end offset of the batch, and size of the batch. */
     private static final int WIDTH = 4;
 
-    /** In place of the row of an entry whose topic was deleted. */
+    /** Replaces the row of an entry whose topic was deleted. */
     private static final int NO_ROW = -1;
 
     private final Long2LongHashMap highWatermarks = new Long2LongHashMap(NONE);
-    // WIDTH values an entry; oldest first from `head`.
+    // WIDTH values per entry, oldest first, starting at head.
     private final LongArrayList entries = new LongArrayList();
     private int head;
 
-    /** An entry apart from row numbers, which a truncation changes. */
+    /** An entry without its row number, which a truncation can change. */
     record Entry(long lsn, long idMsb, long idLsb, int partition, long startOffset, long endOffset, int bytes) {}
 
     boolean isEmpty() {
         return head == entries.size();
     }
 
-    /** An entry was appended that moved the partition's log end from {@code startOffset} to {@code endOffset}. */
+    /** Records an entry that moved the partition's log end offset from {@code startOffset} to {@code endOffset}. */
     void add(long lsn, int row, long startOffset, long endOffset, int bytes) {
         if (highWatermarks.get(row) == NONE) {
             highWatermarks.put(row, startOffset);
@@ -43,7 +44,7 @@ final class UncommittedTail {
         entries.addLong(bytes);
     }
 
-    /** Everything below {@code commitLsn} is committed; tells {@code advanced} each batch that consumers gained by it. */
+    /** Commits the entries below {@code commitLsn}, and reports each newly visible batch to {@code advanced}. */
     void commit(long commitLsn, LogEnd logEnd, RowAdvanced advanced) {
         while (head < entries.size() && entries.getLong(head) < commitLsn) {
             int row = (int) entries.getLong(head + 1);
@@ -63,23 +64,23 @@ final class UncommittedTail {
         compact();
     }
 
-    /** The partition's high watermark, given its log end. */
+    /** Returns the partition's high watermark, given its log end offset. */
     long highWatermark(int row, long logEndOffset) {
         long known = highWatermarks.get(row);
         return known == NONE ? logEndOffset : known;
     }
 
-    /** The entries that are left when everything from {@code lsn} on is dropped. */
+    /** Returns the entries that remain after a truncation at {@code lsn}. */
     List<Entry> below(long lsn, PartitionTable partitions) {
         return collect(lsn, partitions, row -> true);
     }
 
-    /** The entries of some rows. */
+    /** Returns the entries of the matching rows. */
     List<Entry> of(IntPredicate rows, PartitionTable partitions) {
         return collect(Long.MAX_VALUE, partitions, rows);
     }
 
-    /** Forgets a row: it may be given to another partition. */
+    /** Forgets a row, which may be reused for another partition. */
     void removeRow(int row) {
         if (highWatermarks.remove(row) == NONE) {
             return;
@@ -113,7 +114,7 @@ final class UncommittedTail {
         return found;
     }
 
-    /** Begins again with collected entries, in order, whose partitions may have other rows now. */
+    /** Rebuilds the state from collected entries, in order, whose partitions may now have different rows. */
     void restore(List<Entry> kept, PartitionTable partitions) {
         clear();
         for (Entry e : kept) {
@@ -143,13 +144,13 @@ final class UncommittedTail {
         }
     }
 
-    /** Log end offset of a partition row. */
+    /** Supplies the log end offset of a partition row. */
     @FunctionalInterface
     interface LogEnd {
         long of(int row);
     }
 
-    /** Told of each batch by which the high watermark of a partition row rose. */
+    /** Receives each batch that advances the high watermark of a partition row. */
     @FunctionalInterface
     interface RowAdvanced {
         void onAdvance(int row, int bytes);

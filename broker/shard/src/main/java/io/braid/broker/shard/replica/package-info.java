@@ -1,10 +1,10 @@
 /**
- * What decides about a shard on one broker. Read {@link io.braid.broker.shard.replica.ShardReplica} first: it checks, sequences,
- * replicates and commits. Its parts are the staging of batches, the state of a leader with its followers' progress and its in-sync
- * set, the answers to followers, the state of a follower, and what is known to be committed.
+ * The decision logic for a shard on one broker. Start with {@link io.braid.broker.shard.replica.ShardReplica}, which
+ * validates, sequences, replicates and commits. Its components are the staging of batches, the leader state with
+ * follower progress and the ISR, the responses to followers, the follower state, and the commit state.
  *
- * <p>No clock, thread, socket, file or random source is known here, which a test guards: time comes in as a parameter, and a log
- * is no more than {@link io.braid.broker.shard.replica.ShardStore}. So the same code runs on a broker, in tests and in the
- * simulation. Everything mutable is owned by the shard's thread.
+ * <p>This package uses no clock, thread, socket, file or random source, which a test enforces. Time is a parameter, and
+ * the log is accessed only through {@link io.braid.broker.shard.replica.ShardStore}. The same code therefore runs on a
+ * broker, in tests and in the simulation. All mutable state is owned by the shard thread.
  */
 package io.braid.broker.shard.replica;

@@ -37,7 +37,7 @@ class FetchAnswersTest {
         return answers.answer(leader, assignment, 6, fetch);
     }
 
-    @ParameterizedTest(name = "at {0} after epoch {1}: diverges {2}, epoch {3} ends at {4}")
+    @ParameterizedTest(name = "fetch at {0} after epoch {1}: diverges {2}, epoch {3} ends at {4}")
     @CsvSource({
         "8, 7, false, -1, -1",
         "6, 7, false, -1, -1",
@@ -66,7 +66,7 @@ class FetchAnswersTest {
     }
 
     @Test
-    void entriesGoToThoseWhoWantThemAndWhoseLogFits() {
+    void entriesAreSentOnlyIfRequestedAndTheLogsMatch() {
         ReplicaFetch behind = f.fetch(2, 7, 5, 4);
         ReplicaFetch atTheEnd = f.fetch(2, 7, 8, 7);
         ReplicaFetch diverged = f.fetch(2, 7, 6, 4);
@@ -80,7 +80,7 @@ class FetchAnswersTest {
     }
 
     @Test
-    void whoDoesNotLeadSaysWhoDoes() {
+    void nonLeaderReturnsTheCurrentLeader() {
         ReplicaFetch fetch = f.fetch(2, 8, 8, 7);
 
         ReplicaAnswer deposed = answers.answer(null, f.assignment(3, 8, 1, 2, 3), 6, fetch);

@@ -29,7 +29,7 @@ class FetchInterestsTest {
     }
 
     @Test
-    void interestInAPartitionWithoutDataHearsOfItsFirstBatch() {
+    void interestInAnEmptyPartitionIsNotifiedOfItsFirstBatch() {
         interests.add(TOPIC, 3, -1, recorder);
 
         interests.data(TOPIC, 3, 17, 100);
@@ -39,7 +39,7 @@ class FetchInterestsTest {
     }
 
     @Test
-    void addingTwiceCountsOnce() {
+    void addingTwiceRegistersOnce() {
         interests.add(TOPIC, 3, 17, recorder);
         interests.add(TOPIC, 3, 17, recorder);
 
@@ -49,7 +49,7 @@ class FetchInterestsTest {
     }
 
     @Test
-    void removedInterestHearsNothingWhetherOrNotThePartitionGotDataMeanwhile() {
+    void removedInterestIsNotNotifiedEvenIfThePartitionGotData() {
         interests.add(TOPIC, 3, -1, recorder);
         interests.add(TOPIC, 4, 18, recorder);
 
@@ -63,7 +63,7 @@ class FetchInterestsTest {
     }
 
     @Test
-    void deletedTopicTellsAllOfItsFetchersAndForgetsThem() {
+    void topicDeletionNotifiesAndRemovesAllFetchers() {
         Uuid other = new Uuid(9, 9);
         interests.add(TOPIC, 3, 17, recorder);
         interests.add(TOPIC, 4, -1, recorder);
@@ -77,7 +77,7 @@ class FetchInterestsTest {
     }
 
     @Test
-    void rowOfADeletedTopicTellsItsFetchersAndForgetsThem() {
+    void rowRemovalNotifiesAndRemovesItsFetchers() {
         interests.add(TOPIC, 3, 17, recorder);
 
         interests.rowRemoved(17);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the leader answers to followers, and where their logs part from its own. Broker 1 leads. */
+/** Tests the leader's responses to followers, including diverging ones. Broker 1 leads. */
 class FollowerFetchTest {
     private final ReplicaFixture f = new ReplicaFixture();
     private final MemoryStore store = new MemoryStore();
@@ -27,7 +27,7 @@ class FollowerFetchTest {
         "2, 12, 6, UNKNOWN_LEADER_EPOCH",
         "4, 12, 5, NOT_LEADER_OR_FOLLOWER",
     })
-    void refusesWhoMustNotFollow(int broker, long incarnation, int leaderEpoch, Errors expected) throws Exception {
+    void rejectsInvalidFollowers(int broker, long incarnation, int leaderEpoch, Errors expected) throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
@@ -39,7 +39,7 @@ class FollowerFetchTest {
     }
 
     @Test
-    void newerIncarnationThanTheImageShowsEndsWhatTheDeadOneHad() throws Exception {
+    void newerIncarnationResetsTheFollowersProgress() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
         f.ask(leader, f.fetch(2, 5, 1, 5));
@@ -52,7 +52,7 @@ class FollowerFetchTest {
     }
 
     @Test
-    void divergingFollowerCountsForNothing() throws Exception {
+    void divergingFetchIsIgnored() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
@@ -62,7 +62,7 @@ class FollowerFetchTest {
     }
 
     @Test
-    void followerMayReadAheadOnlyOfALogThatWasCompared() throws Exception {
+    void pipelinedFetchRequiresAMatchedLog() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
         ReplicaFetch ahead = new ReplicaFetch(0, 2, 12, 5, 2, ReplicaFetch.CONTINUES, 1, 1);

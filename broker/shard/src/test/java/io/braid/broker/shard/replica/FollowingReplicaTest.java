@@ -6,7 +6,7 @@ import io.braid.log.config.FlushMode;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The follower's rules, against a leader next to it. Broker 2 follows broker 1 unless a test says otherwise. */
+/** Tests the follower against a local leader. Broker 2 follows broker 1 unless a test says otherwise. */
 class FollowingReplicaTest {
     private final ReplicaFixture f = new ReplicaFixture();
     private final MemoryStore firstStore = new MemoryStore();
@@ -27,7 +27,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void followerOfAShardWithoutEntriesHasNothing() throws Exception {
+    void followerOfAnEmptyShardIsEmpty() throws Exception {
         assign(1, 5, 1, 2);
 
         ReplicaAnswer answer = follow();
@@ -38,7 +38,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void followerTakesEntriesAndLearnsWhatIsCommittedWithTheNextAnswer() throws Exception {
+    void followerAppendsEntriesAndLearnsTheCommitLsnFromTheNextResponse() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
 
@@ -55,7 +55,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void followerKnowsNothingCommittedBeyondItsOwnEnd() throws Exception {
+    void followerCommitLsnNeverExceedsItsLogEnd() throws Exception {
         assign(1, 5, 1);
         for (int i = 0; i < 5; i++) {
             f.write(first, TestBatches.plain(0, 1, 0));
@@ -70,7 +70,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void withGroupFlushItAcknowledgesWhatIsForced() throws Exception {
+    void withGroupFlushOnlyFlushedEntriesAreAcknowledged() throws Exception {
         ShardReplica forcing = ReplicaFixture.replica(2, store, FlushMode.GROUP);
         assign(1, 5, 1, 2);
         forcing.assign(f.assignment(1, 5, 1, 2), f.nowMs);
@@ -85,7 +85,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void formerLeaderTruncatesWhatOnlyItHad() throws Exception {
+    void formerLeaderTruncatesUnreplicatedEntries() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
         follow();
@@ -108,7 +108,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void belatedDivergenceDoesNotCutWhatWasAcknowledgedSince() throws Exception {
+    void staleDivergenceDoesNotTruncateAcknowledgedEntries() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
         follow();
@@ -126,7 +126,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void committedEntriesAreNotCutOnTheWordOfAnUncleanLeader() throws Exception {
+    void uncleanLeaderCannotTruncateCommittedEntries() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
         follow();
@@ -146,7 +146,7 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void answersThatDoNotFitAreDropped() throws Exception {
+    void mismatchedResponsesAreDropped() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 1, 0));
         ReplicaAnswer answer = f.ask(first, f.fetch(2, 5, 0, -1));
@@ -160,11 +160,11 @@ class FollowingReplicaTest {
         f.write(first, TestBatches.plain(0, 1, 0));
         second.apply(answer.with(firstStore.read(2, 1)), f.nowMs);
 
-        assertThat(store.nextLsn()).as("of another epoch").isEqualTo(2);
+        assertThat(store.nextLsn()).as("a response from another epoch").isEqualTo(2);
     }
 
     @Test
-    void commitIsNotBelievedBeforeTheLogIsCompared() throws Exception {
+    void commitLsnIsIgnoredUntilTheLogIsMatched() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
         ReplicaAnswer diverging = new ReplicaAnswer(
@@ -206,13 +206,13 @@ class FollowingReplicaTest {
     }
 
     @Test
-    void deletionThatIsCutGivesTheUncommittedBatchesBack() throws Exception {
+    void truncatingADeletionRestoresTheUncommittedBatches() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
         follow();
         follow();
         f.write(first, TestBatches.plain(0, 2, 0));
-        follow(); // both have it, and neither knows it to be committed
+        follow(); // Both replicas have the batch, and neither knows that it is committed.
         first.appendTopicDeleted(TestBatches.TOPIC, f.nowMs);
         assign(2, 6, 1, 2);
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Whom the leader proposes for the in-sync set, and who counts meanwhile. Broker 1 leads. */
+/** Tests the leader's ISR proposals and which replicas a commit requires meanwhile. Broker 1 leads. */
 class InSyncSetTest {
     private final ReplicaFixture f = new ReplicaFixture();
     private final MemoryStore store = new MemoryStore();
@@ -76,7 +76,7 @@ class InSyncSetTest {
     }
 
     @Test
-    void followerThatKeepsUpWithAGrowingLogStays() throws Exception {
+    void followerThatKeepsUpWithAGrowingLogStaysInTheIsr() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
         for (int i = 0; i < 30; i++) {
@@ -91,7 +91,7 @@ class InSyncSetTest {
     }
 
     @Test
-    void refusedProposalIsTriedAgainAfterAWhile() throws Exception {
+    void rejectedProposalIsRetriedAfterABackoff() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
         f.ask(leader, f.fetch(2, 5, 2, 5));
@@ -100,14 +100,14 @@ class InSyncSetTest {
         leader.onProposalResult(proposal, Errors.INELIGIBLE_REPLICA, f.nowMs);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
-        assertThat(leader.commitLsn()).as("who was refused counts no more").isEqualTo(3);
+        assertThat(leader.commitLsn()).as("the rejected member is no longer required").isEqualTo(3);
         assertThat(leader.proposal(f.nowMs)).isEmpty();
         f.ask(leader, f.fetch(2, 5, 3, 5));
         assertThat(leader.proposal(f.nowMs + 1000)).isPresent();
     }
 
     @Test
-    void staleVersionIsTriedAgainWhenTheImageHasCaughtUp() throws Exception {
+    void staleVersionIsRetriedWhenTheImageHasCaughtUp() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
         f.ask(leader, f.fetch(2, 5, 2, 5));
@@ -123,7 +123,7 @@ class InSyncSetTest {
     }
 
     @Test
-    void proposalWhoseReplyIsLostCountsUntilTheVersionMovesOn() throws Exception {
+    void proposalWithALostResponseAppliesUntilTheVersionChanges() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
         f.ask(leader, f.fetch(2, 5, 2, 5));
@@ -132,9 +132,9 @@ class InSyncSetTest {
         f.fenced[2] = true;
         leader.assign(f.assignmentAt(lost.version(), 1, 5, 1), f.nowMs);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        assertThat(leader.commitLsn()).as("it may be in sync by now").isEqualTo(2);
+        assertThat(leader.commitLsn()).as("the proposed member may already be in the ISR").isEqualTo(2);
 
-        // Broker 2 is not wanted any more, yet something must be proposed to be sure.
+        // Broker 2 no longer qualifies, but another proposal is needed to resolve the unknown outcome.
         Command.AlterShard again = leader.proposal(f.nowMs + 1000).orElseThrow();
         assertThat(again.inSync()).containsExactly(new Command.InSyncReplica(1, 11));
         leader.onProposalResult(again, Errors.INELIGIBLE_REPLICA, f.nowMs + 1000);

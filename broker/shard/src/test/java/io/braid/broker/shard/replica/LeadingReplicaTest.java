@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader's rules, by hand and on a log in memory. Broker 1 leads. */
+/** Drives the leader manually on an in-memory log. Broker 1 leads. */
 class LeadingReplicaTest {
     private final ReplicaFixture f = new ReplicaFixture();
     private final MemoryStore store = new MemoryStore();
@@ -101,7 +101,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void readersHearThatHighWatermarksAreKnownThoughNothingWasAppended() throws Exception {
+    void readersAreNotifiedOfKnownHighWatermarksWithoutAnAppend() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 4, 0));
         AtomicInteger told = new AtomicInteger();
@@ -150,7 +150,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void withGroupFlushTheLeadersOwnPartCountsOnceItIsForced() throws Exception {
+    void withGroupFlushTheLeaderCommitsOnlyFlushedEntries() throws Exception {
         MemoryStore disk = new MemoryStore();
         ShardReplica forcing = ReplicaFixture.replica(1, disk, FlushMode.GROUP);
         forcing.assign(f.assignment(1, 5, 1, 2), f.nowMs);
@@ -165,7 +165,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void proposedMemberCountsBeforeItIsCommitted() throws Exception {
+    void proposedMemberIsRequiredBeforeTheProposalIsCommitted() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
         f.ask(leader, f.fetch(2, 5, 2, 5));
@@ -181,7 +181,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void removalCountsOnlyOnceTheImageShowsIt() throws Exception {
+    void removalTakesEffectOnlyOnceTheImageShowsIt() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
         f.nowMs += ReplicaFixture.LAG_MS + 1;
@@ -197,7 +197,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void commitNeverGoesBack() throws Exception {
+    void commitLsnNeverDecreases() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
@@ -208,7 +208,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void batchesAppendedWhileAloneAndWhileNotKeepTheHighWatermarkRight() throws Exception {
+    void highWatermarkStaysCorrectWhenTheIsrShrinksToOne() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 2, 0));
         leader.assign(f.assignment(1, 5, 1), f.nowMs);
@@ -224,7 +224,7 @@ class LeadingReplicaTest {
     // ---- acknowledgements
 
     @Test
-    void tooFewInSyncReplicasRefuseBeforeTheAppendAndAfter() throws Exception {
+    void tooFewInSyncReplicasFailBeforeAndAfterTheAppend() throws Exception {
         lead(5, 1, 2);
         PartitionAppend before = f.write(leader, TestBatches.plain(0, 1, 3));
         PartitionAppend after = f.write(leader, TestBatches.plain(0, 1, 2));
@@ -247,7 +247,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void moreInSyncReplicasThanThereAreReplicasNobodyCanAskFor() throws Exception {
+    void minInSyncReplicasIsCappedAtTheReplicaCount() throws Exception {
         lead(5, 1, 2, 3);
         PartitionAppend all = f.write(leader, TestBatches.plain(0, 1, 5));
         lead(5, 1, 2);
@@ -260,7 +260,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void replicasThatAMoveAddsAreNotAskedFor() throws Exception {
+    void replicasThatAMoveAddsDoNotRaiseTheCap() throws Exception {
         ShardAssignment three = f.assignment(1, 5, 1);
         leader.assign(
                 new ShardAssignment(
@@ -286,7 +286,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void batchAfterARefusedFirstOneWaitsForItToComeAgain() throws Exception {
+    void batchAfterARejectedFirstOneWaitsForItsRetry() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
         lead(5, 1);
@@ -305,7 +305,7 @@ class LeadingReplicaTest {
         assertThat(next.baseOffset()).isEqualTo(4);
     }
 
-    /** A client had its first batch on the way to the former leader, and sends the second one here. */
+    /** The client's first batch was in flight to the former leader when it sent the second one to this leader. */
     @Test
     void secondBatchDoesNotOvertakeTheFirstAfterAChangeOfLeader() throws Exception {
         lead(5, 1);
@@ -387,7 +387,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void refusedBatchIsAwaitedAlsoAcrossAnElectionButNotForEver() throws Exception {
+    void rejectedBatchIsAwaitedAcrossAnElectionUntilItExpires() throws Exception {
         leader.assign(f.assignment(2, 5, 1, 2), f.nowMs);
         PartitionAppend beforeTheLead = f.write(leader, TestBatches.sequenced(0, 0, 3, 1));
         lead(6, 1);
@@ -414,7 +414,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void whatTheLogHasNoRoomForCarriesAnError() throws Exception {
+    void batchesFailWhenTheLogIsFull() throws Exception {
         lead(5, 1);
         store.room = 1;
         PartitionAppend first = TestBatches.plain(0, 2, 0);
@@ -432,7 +432,7 @@ class LeadingReplicaTest {
         assertThat(f.write(leader, TestBatches.plain(0, 1, 0)).baseOffset()).isEqualTo(2);
     }
 
-    // ---- entries that change what exists
+    // ---- deletions
 
     @Test
     void logStartMovesForReadersWhenItIsCommitted() throws Exception {
@@ -450,7 +450,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void nothingIsAppendedBehindADeletionThatIsNotCommitted() throws Exception {
+    void nothingIsAppendedAfterAnUncommittedDeletion() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 5, 0));
         leader.appendTopicDeleted(TestBatches.TOPIC, f.nowMs);
@@ -466,7 +466,7 @@ class LeadingReplicaTest {
     // ---- conditions
 
     @Test
-    void batchWithAConditionIsAppendedOnlyWhereItsPartitionEnds() throws Exception {
+    void conditionalBatchIsAppendedOnlyAtTheExpectedOffset() throws Exception {
         lead(5, 1);
         PartitionAppend first = TestBatches.plain(0, 3, 0).onlyAt(0);
         PartitionAppend rival = TestBatches.plain(0, 1, 0).onlyAt(0);
@@ -480,7 +480,7 @@ class LeadingReplicaTest {
     }
 
     @Test
-    void refusalByAConditionRestsOnWhatIsCommitted() throws Exception {
+    void conditionalRejectionWaitsForTheCommit() throws Exception {
         lead(5, 1, 2);
         PartitionAppend first = f.write(leader, TestBatches.plain(0, 1, 0));
         PartitionAppend rival = f.write(leader, TestBatches.plain(0, 1, 0).onlyAt(0));

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** A log in memory; what was not forced is lost by {@link #loseUnforced}. */
+/** An in-memory log. {@link #loseUnforced} discards the unflushed entries. */
 public final class MemoryStore implements ShardStore {
-    /** One entry as a replica keeps it. */
+    /** A stored entry. */
     record Entry(
             long lsn,
             long nextLsn,
@@ -43,7 +43,7 @@ public final class MemoryStore implements ShardStore {
     private long committed = Long.MAX_VALUE;
     private boolean counts;
     int truncations;
-    /** Documents that it has room for. */
+    /** The number of documents that still fit. */
     int room = Integer.MAX_VALUE;
 
     List<Entry> entries() {
@@ -58,7 +58,7 @@ public final class MemoryStore implements ShardStore {
         cut(index(forced));
     }
 
-    /** Place of the entry with an LSN; where the next one will be when there is none. */
+    /** Returns the index of the entry with an LSN, or the index of the next entry if there is none. */
     int index(long lsn) {
         int i = 0;
         while (i < entries.size() && entries.get(i).lsn() < lsn) {
@@ -67,7 +67,7 @@ public final class MemoryStore implements ShardStore {
         return i;
     }
 
-    /** As after opening the log anew. */
+    /** Returns the store as it would be after reopening the log. */
     MemoryStore reopened() {
         committed = Long.MAX_VALUE;
         cut(entries.size());
@@ -121,7 +121,7 @@ public final class MemoryStore implements ShardStore {
     @Override
     public long append(EntryBatch batch, long nowMs) throws LogFullException {
         if (room-- <= 0) {
-            throw new LogFullException("no room");
+            throw new LogFullException("the log is full");
         }
         long first = nextLsn();
         batch.number(first, counts);
@@ -166,7 +166,7 @@ public final class MemoryStore implements ShardStore {
             byte[] payload = new byte[in.getInt()];
             in.get(payload);
             if (e.lsn() != nextLsn()) {
-                throw new IllegalStateException("entry " + e.lsn() + " where " + nextLsn() + " is expected");
+                throw new IllegalStateException("received entry " + e.lsn() + ", but expected " + nextLsn());
             }
             if (e.type() == EntryType.LOG_START) {
                 listener.onLogStart(e.lsn(), e.idMsb(), e.idLsb(), e.partition(), e.offset());
@@ -182,7 +182,7 @@ public final class MemoryStore implements ShardStore {
         }
     }
 
-    /** What a leader sends. */
+    /** Returns the entries that a leader sends. */
     EntryRun read(long fromLsn, int maxEntries) {
         int from = index(fromLsn);
         int end = Math.min(entries.size(), from + maxEntries);
@@ -245,7 +245,7 @@ public final class MemoryStore implements ShardStore {
         entries.clear();
         payloads.clear();
         partitions = new PartitionTable();
-        // Rows get other numbers, as the contract of truncateTo allows.
+        // Renumbers the rows, as the contract of truncateTo allows.
         partitions.findOrAdd(size, truncations, 0);
         producers = new ProducerTable(partitions, 1 << 20, 1);
         transactions = new TransactionTable();

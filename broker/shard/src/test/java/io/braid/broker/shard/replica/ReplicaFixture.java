@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Replicas of shard 0 on brokers 1, 2 and 3, with incarnations 11, 12 and 13 unless told otherwise. */
+/** Creates replicas of shard 0 on brokers 1, 2 and 3, whose broker epochs default to 11, 12 and 13. */
 final class ReplicaFixture {
     static final long LAG_MS = 10_000;
 
@@ -42,7 +42,7 @@ final class ReplicaFixture {
         return append;
     }
 
-    /** What a follower with everything up to {@code lsn}, the last entry of {@code lastEpoch}, asks. */
+    /** Returns the fetch of a follower whose log ends at {@code lsn} with an entry from {@code lastEpoch}. */
     ReplicaFetch fetch(int brokerId, int leaderEpoch, long lsn, int lastEpoch) {
         return new ReplicaFetch(0, brokerId, brokerEpochs[brokerId], leaderEpoch, lsn, lastEpoch, lsn, 1 << 20);
     }
@@ -53,7 +53,7 @@ final class ReplicaFixture {
         return leader.answer(fetch);
     }
 
-    /** One round of a follower; returns the leader's answer. */
+    /** Runs one fetch of a follower and returns the leader's response. */
     ReplicaAnswer follow(ShardReplica leader, MemoryStore leaderStore, ShardReplica follower, int brokerId)
             throws Exception {
         FollowerPosition position = follower.position();

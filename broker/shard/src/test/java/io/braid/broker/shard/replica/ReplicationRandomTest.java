@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One shard on three brokers under the real metadata decisions, with images, fetches, answers and proposals that are late, lost,
- * repeated and out of order, and brokers that die with or without what they had not forced.
+ * Runs one shard on three brokers with the real controller logic. Images, fetches, responses and proposals are delayed,
+ * lost, duplicated and reordered, and brokers crash with or without losing unflushed entries.
  */
 class ReplicationRandomTest {
     private static final int SEEDS = 60;
@@ -49,9 +49,9 @@ class ReplicationRandomTest {
         }
     }
 
-    /** So that the test does not pass because nothing happens in it. */
+    /** Guards against a test that passes only because nothing happens. */
     @Test
-    void whatItIsAboutHappens() throws Exception {
+    void scenariosExerciseTheInterestingCases() throws Exception {
         long committed = 0;
         int truncations = 0;
         int epochs = 0;
@@ -138,7 +138,7 @@ class ReplicationRandomTest {
             return controller.image().shard(shardId).orElseThrow();
         }
 
-        // ---- what may happen
+        // ---- events
 
         void step() throws Exception {
             nowMs += random.nextInt(400);
@@ -246,7 +246,7 @@ class ReplicationRandomTest {
             b.images.add(controller.image());
             ClusterImage image = b.images.poll();
             if (random.nextInt(3) == 0) {
-                b.images.add(controller.image()); // lags by one from now on
+                b.images.add(controller.image()); // The broker lags by one image from now on.
             }
             assign(b, image);
         }
@@ -276,7 +276,7 @@ class ReplicationRandomTest {
             }
             Proposal p = proposals.remove(random.nextInt(proposals.size()));
             int fate = random.nextInt(6);
-            if (fate == 0) { // its answer is not waited for; it may still be applied
+            if (fate == 0) { // The proposal times out but may still be applied.
                 results.add(new Result(p.from(), p.run(), p.command(), Errors.REQUEST_TIMED_OUT));
                 proposals.add(new Proposal(p.from(), -1, p.command()));
                 return;
@@ -321,15 +321,15 @@ class ReplicationRandomTest {
             b.answers.clear();
             b.images.clear();
             b.run++;
-            // The last member of the in-sync set is elected again only when it shows that it kept its log.
+            // The last ISR member is re-elected only if it shows that it kept its log.
             if (random.nextBoolean() && another) {
                 powerCuts++;
-                // One that makes it the last member would take the shard offline for good, rightly.
+                // A proposal that makes it the last member would correctly take the shard offline permanently.
                 proposals.removeIf(p -> p.from() == b);
                 b.store.loseUnforced();
                 b.bootId = "boot-" + ++incarnations;
             }
-            if (random.nextInt(3) > 0) { // else it is back before anybody noticed
+            if (random.nextInt(3) > 0) { // Otherwise the broker returns before it is fenced.
                 controller.apply(new Command.FenceBroker(b.id, b.epoch));
             }
         }
@@ -365,7 +365,7 @@ class ReplicationRandomTest {
             }
         }
 
-        // ---- what must hold
+        // ---- invariants
 
         private void check() {
             for (Broker b : brokers) {
@@ -405,7 +405,7 @@ class ReplicationRandomTest {
             if (b.replica.leads()) {
                 Integer other = leaders.putIfAbsent(b.replica.leaderEpoch(), b.id);
                 assertThat(other == null || other == b.id)
-                        .as("one leader an epoch")
+                        .as("one leader per epoch")
                         .isTrue();
             }
         }
@@ -443,7 +443,10 @@ class ReplicationRandomTest {
             return end;
         }
 
-        /** Everybody is up and everything arrives: all replicas end up the same, in sync, and writable. */
+        /**
+         * Starts all brokers and delivers all messages, then checks that the replicas are identical, in sync and
+         * writable.
+         */
         void heal() throws Exception {
             for (Broker b : brokers) {
                 if (!b.up()) {

@@ -13,10 +13,10 @@ class SequenceCheckTest {
         "0,  9, 10, 0, 10, 5, IN_ORDER",
         "0, 2147483647, 1, 0, 0, 1, IN_ORDER",
         "0, 2147483646, 1, 0, 2147483647, 3, IN_ORDER",
-        // the last batch once more
+        // a duplicate of the last batch
         "0,  9, 10, 0, 0, 10, DUPLICATE_OF_LAST",
         "0,  1, 4, 0, 2147483646, 4, DUPLICATE_OF_LAST",
-        // the same end but another size is another batch
+        // a batch with the same end but a different size is not a duplicate
         "0,  9, 10, 0, 5, 5, MAYBE_EARLIER",
         "0,  9, 10, 0, 3, 2, MAYBE_EARLIER",
         "0,  9, 10, 0, 11, 5, MAYBE_EARLIER",
@@ -25,7 +25,7 @@ class SequenceCheckTest {
         "3,  9, 10, 4, 0, 1, IN_ORDER",
         "3,  9, 10, 4, 10, 1, OUT_OF_ORDER",
     })
-    void judgesABatchByEpochAndSequence(
+    void checksABatchByEpochAndSequence(
             short knownEpoch,
             int lastSequence,
             int lastRecords,
@@ -46,7 +46,7 @@ class SequenceCheckTest {
         "1048575, 0, true",
         "1048576, 0, false",
     })
-    void tellsWhatComesShortlyAfter(int sequence, int other, boolean after) {
+    void detectsSequencesThatFollowClosely(int sequence, int other, boolean after) {
         assertThat(SequenceCheck.isShortlyAfter(sequence, other)).isEqualTo(after);
     }
 }

@@ -6,7 +6,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Batches to append. */
+/** Creates batches for tests. */
 public final class TestBatches {
     public static final Uuid TOPIC = new Uuid(1, 2);
     public static final long PRODUCER = 7;

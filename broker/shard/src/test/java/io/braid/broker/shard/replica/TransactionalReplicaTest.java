@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Transactions in the log of a shard, by hand and in memory. Broker 1 leads, broker 2 follows. */
+/** Tests transactions manually on in-memory logs. Broker 1 leads, and broker 2 follows. */
 class TransactionalReplicaTest {
     private static final int EPOCH = 5;
 
@@ -51,7 +51,7 @@ class TransactionalReplicaTest {
     }
 
     @Test
-    void readersOfCommittedTransactionsStopWhereOneIsOpen() throws Exception {
+    void readCommittedStopsAtAnOpenTransaction() throws Exception {
         begin(1);
         f.write(leader, TestBatches.plain(0, 2, 0));
         f.write(leader, TestBatches.transactional(0, 0, 0, 3, 0));
@@ -68,7 +68,7 @@ class TransactionalReplicaTest {
     }
 
     @Test
-    void endCountsOnceItIsCommitted() throws Exception {
+    void markerTakesEffectOnceCommitted() throws Exception {
         begin(1, 2);
         f.write(leader, TestBatches.transactional(0, 0, 0, 3, 0));
         replicate();
@@ -86,7 +86,7 @@ class TransactionalReplicaTest {
     }
 
     @Test
-    void endThatWasCutOffIsWrittenAnewByTheNextLeader() throws Exception {
+    void truncatedMarkerIsRewrittenByTheNextLeader() throws Exception {
         begin(1, 2);
         f.write(leader, TestBatches.transactional(0, 0, 0, 3, 0));
         replicate();
@@ -105,7 +105,7 @@ class TransactionalReplicaTest {
     }
 
     @Test
-    void sequencesGoOnInTheSameEpochAndBeginAnewInTheNext() throws Exception {
+    void sequencesContinueInTheSameEpochAndRestartInTheNext() throws Exception {
         begin(1);
         f.write(leader, TestBatches.transactional(0, 0, 0, 3, 0));
         end(true, 0, 0);
@@ -122,7 +122,7 @@ class TransactionalReplicaTest {
     }
 
     @Test
-    void nothingIsWrittenBesideAnOpenTransactionByItsProducer() throws Exception {
+    void producerCannotWriteOutsideItsOpenTransaction() throws Exception {
         begin(1);
         f.write(leader, TestBatches.transactional(0, 0, 0, 1, 0));
 

@@ -34,7 +34,10 @@ class UncommittedTailTest {
         assertThat(tail.isEmpty()).isTrue();
     }
 
-    /** Each step appends to partition step/2 or, when odd, commits some of what is there; compared with a plain model. */
+    /**
+     * Each step appends to partition step/2 or, if it is odd, commits some entries. The result is compared with a
+     * simple model.
+     */
     @Property
     void agreesWithAModelThatKeepsEveryEntry(
             @ForAll @Size(max = 200) List<@IntRange(min = 0, max = 19) Integer> steps) {
