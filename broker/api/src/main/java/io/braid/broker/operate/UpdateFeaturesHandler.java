@@ -81,7 +81,8 @@ public final class UpdateFeaturesHandler
     private String problem(FeatureUpdateKey update) {
         boolean ofTransactions = update.feature().equals(TransactionVersion.FEATURE);
         if (!ofTransactions && !update.feature().equals(MetadataVersion.FEATURE)) {
-            return "unknown feature " + update.feature() + "; the supported features are " + MetadataVersion.FEATURE + " and " + TransactionVersion.FEATURE;
+            return "unknown feature " + update.feature() + "; the supported features are " + MetadataVersion.FEATURE
+                    + " and " + TransactionVersion.FEATURE;
         }
         FeatureUpdate.UpgradeType type = FeatureUpdate.UpgradeType.fromCode(update.upgradeType());
         if (type == FeatureUpdate.UpgradeType.UNKNOWN) {
@@ -101,12 +102,14 @@ public final class UpdateFeaturesHandler
             return TransactionVersion.FEATURE + " must be from 0 to " + TransactionVersion.LATEST;
         }
         if (metadata.image().metadataVersion() < MetadataVersion.TRANSACTIONS) {
-            return TransactionVersion.FEATURE + " requires " + MetadataVersion.FEATURE + " " + MetadataVersion.TRANSACTIONS;
+            return TransactionVersion.FEATURE + " requires " + MetadataVersion.FEATURE + " "
+                    + MetadataVersion.TRANSACTIONS;
         }
         int rise = level - TransactionVersion.of(metadata.image());
         boolean upgrade = type == FeatureUpdate.UpgradeType.UPGRADE;
         return (rise < 0 && upgrade) || (rise > 0 && !upgrade)
-                ? "the requested level is " + (upgrade ? "a downgrade" : "an upgrade") + " of " + TransactionVersion.FEATURE
+                ? "the requested level is " + (upgrade ? "a downgrade" : "an upgrade") + " of "
+                        + TransactionVersion.FEATURE
                 : "";
     }
 

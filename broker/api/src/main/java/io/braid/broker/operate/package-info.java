@@ -5,4 +5,3 @@
  * administration threads, and never block.
  */
 package io.braid.broker.operate;
-

@@ -19,7 +19,9 @@ public final class AccessKeys {
             }),
             "",
             "",
-            "The authorizer for client requests. When set, the node enforces ACLs with the semantics of" + " Kafka's StandardAuthorizer. If empty, all clients may perform all operations. Use the same" + " value on every node of a cluster.");
+            "The authorizer for client requests. When set, the node enforces ACLs with the semantics of"
+                    + " Kafka's StandardAuthorizer. If empty, all clients may perform all operations. Use the same"
+                    + " value on every node of a cluster.");
     public static final ConfigKey<List<String>> SUPER_USERS = key(
             "super.users",
             ConfigType.of(

@@ -70,12 +70,15 @@ public final class BrokerConfigs {
         Optional<ConfigKey<?>> key = NodeKeys.TABLE.find(name);
         if (key.isPresent() && !isDynamic(key.get())) {
             return Optional.of(new ConfigProblem(
-                    name, key.get().shown(value), "cannot be updated dynamically; set it in the node's configuration file"));
+                    name,
+                    key.get().shown(value),
+                    "cannot be updated dynamically; set it in the node's configuration file"));
         }
         for (ConfigAlias alias : NodeKeys.TABLE.aliases()) {
             if (alias.name().equals(name)) {
                 String target = alias.key().name();
-                return Optional.of(new ConfigProblem(name, value, "is valid only in the node's configuration file; set " + target + " instead"));
+                return Optional.of(new ConfigProblem(
+                        name, value, "is valid only in the node's configuration file; set " + target + " instead"));
             }
         }
         if (key.isPresent()) {

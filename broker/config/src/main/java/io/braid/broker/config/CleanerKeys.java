@@ -8,14 +8,20 @@ import static io.braid.broker.config.ConfigType.whole;
 
 /** The node keys for the log cleaner. They have Kafka's names and defaults. */
 public final class CleanerKeys {
-    public static final ConfigKey<Boolean> ENABLE =
-            key("log.cleaner.enable", bool(), "true", "", "Whether the log cleaner compacts the partitions of compacted topics.");
+    public static final ConfigKey<Boolean> ENABLE = key(
+            "log.cleaner.enable",
+            bool(),
+            "true",
+            "",
+            "Whether the log cleaner compacts the partitions of compacted topics.");
     public static final ConfigKey<Long> DEDUPE_BUFFER_BYTES = key(
                     "log.cleaner.dedupe.buffer.size",
                     whole(1 << 20, 32L << 30),
                     "134217728",
                     "bytes",
-                    "The maximum memory for the key map of a compaction pass. The map grows on demand and uses 24" + " bytes for each key in the uncompacted part of a partition. Keys that do not fit require" + " another pass.")
+                    "The maximum memory for the key map of a compaction pass. The map grows on demand and uses 24"
+                            + " bytes for each key in the uncompacted part of a partition. Keys that do not fit require"
+                            + " another pass.")
             .atRunTime();
     public static final ConfigKey<Double> DEDUPE_LOAD_FACTOR = key(
                     "log.cleaner.io.buffer.load.factor",

@@ -30,7 +30,8 @@ public final class ClientMetricsConfigs {
     static final ConfigTable TABLE = ConfigTable.builder("client metrics")
             .section(
                     "Subscription settings",
-                    "As on a Kafka broker without a metrics receiver, subscriptions are stored and described, but" + " no metrics are requested from clients.",
+                    "As on a Kafka broker without a metrics receiver, subscriptions are stored and described, but"
+                            + " no metrics are requested from clients.",
                     key(
                             "interval.ms",
                             integer(100, 3_600_000),
@@ -46,7 +47,8 @@ public final class ClientMetricsConfigs {
                     key(
                             "match",
                             setOf(
-                                    "a list of property=regex, where property is one of client_instance_id, client_id," + " client_software_name, client_software_version, client_source_address, client_source_port",
+                                    "a list of property=regex, where property is one of client_instance_id, client_id,"
+                                            + " client_software_name, client_software_version, client_source_address, client_source_port",
                                     ClientMetricsConfigs::match),
                             "",
                             "",

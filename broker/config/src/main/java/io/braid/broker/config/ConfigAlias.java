@@ -72,6 +72,7 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
         return new ConfigProblem(
                 name(),
                 text,
-                "is multiplied by " + factor + " to set " + key.name() + ", which must be " + key.type().allowed());
+                "is multiplied by " + factor + " to set " + key.name() + ", which must be "
+                        + key.type().allowed());
     }
 }

@@ -61,7 +61,8 @@ public final class ConfigKey<T> {
     /** Creates a placeholder for a key that this broker does not know. */
     static ConfigKey<String> unknown(String name) {
         ConfigType<String> type = ConfigType.of(ConfigType.Wire.UNKNOWN, "a string", text -> text);
-        return new ConfigKey<>(name, type, "", "", "", Change.AT_RUN_TIME, "", "This broker does not recognize the key.");
+        return new ConfigKey<>(
+                name, type, "", "", "", Change.AT_RUN_TIME, "", "This broker does not recognize the key.");
     }
 
     /** Returns a copy under another name, for use in the node's configuration file. */

@@ -222,7 +222,8 @@ public final class ConfigTable {
                 : Optional.of(new ConfigProblem(
                         alias.name(),
                         text,
-                        "is an alias for " + alias.key().name() + ", which is set to " + other + "; remove one of the two"));
+                        "is an alias for " + alias.key().name() + ", which is set to " + other
+                                + "; remove one of the two"));
     }
 
     /** Returns the known name that is most similar to a misspelled one. */

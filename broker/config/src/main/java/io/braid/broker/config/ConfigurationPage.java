@@ -12,8 +12,8 @@ final class ConfigurationPage {
             """
             # Configuration
 
-            <!-- Generated from the tables in broker/src/main/java/io/braid/broker/config. Do not edit; regenerate with
-                 mvn -pl broker -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.docs.update=true -->
+            <!-- Generated from the tables in broker/config/src/main/java/io/braid/broker/config. Do not edit; regenerate with
+                 mvn -pl broker/node -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.docs.update=true -->
 
             This page lists the configuration keys of nodes, topics, prefix rules, groups and client metrics subscriptions.
 
@@ -118,7 +118,8 @@ final class ConfigurationPage {
         if (table.aliases().isEmpty()) {
             return;
         }
-        page.append("\n### Aliases\n\nThese names are accepted in the node's configuration file.\n\n| Alias |" + " Meaning |\n|---|---|\n");
+        page.append("\n### Aliases\n\nThese names are accepted in the node's configuration file.\n\n| Alias |"
+                + " Meaning |\n|---|---|\n");
         for (ConfigAlias alias : table.aliases()) {
             page.append("| `").append(alias.name()).append("=n` | `").append(alias.key());
             page.append("` = n")

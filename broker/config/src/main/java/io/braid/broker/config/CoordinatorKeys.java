@@ -27,7 +27,8 @@ public final class CoordinatorKeys {
             integer(0, 600_000),
             "3000",
             "ms",
-            "The time that the coordinator waits for more members to join an empty group before the first" + " rebalance.");
+            "The time that the coordinator waits for more members to join an empty group before the first"
+                    + " rebalance.");
     public static final ConfigKey<Integer> MAX_SIZE = key(
             "group.max.size",
             integer(1, Integer.MAX_VALUE),
@@ -39,7 +40,8 @@ public final class CoordinatorKeys {
             integer(1, Integer.MAX_VALUE),
             "45000",
             "ms",
-            "The session timeout for the consumer protocol. The coordinator removes a member that sends" + " no heartbeat for this long. A group can override the value.");
+            "The session timeout for the consumer protocol. The coordinator removes a member that sends"
+                    + " no heartbeat for this long. A group can override the value.");
     public static final ConfigKey<Integer> CONSUMER_HEARTBEAT_INTERVAL_MS = key(
             "group.consumer.heartbeat.interval.ms",
             integer(1, Integer.MAX_VALUE),
@@ -51,7 +53,8 @@ public final class CoordinatorKeys {
                     integer(0, Integer.MAX_VALUE),
                     "1000",
                     "ms",
-                    "The minimum time between two assignments in a group that uses the consumer protocol. Changes" + " during this time are included in the next assignment. A group can override the value.")
+                    "The minimum time between two assignments in a group that uses the consumer protocol. Changes"
+                            + " during this time are included in the next assignment. A group can override the value.")
             .atRunTime();
     public static final ConfigKey<Integer> CONSUMER_MIN_SESSION_TIMEOUT_MS = key(
             "group.consumer.min.session.timeout.ms",
@@ -100,13 +103,16 @@ public final class CoordinatorKeys {
             listOf("a list of uniform, range", false, CoordinatorKeys::assignor),
             "uniform,range",
             "",
-            "The server-side assignors available to groups that use the consumer protocol. The first one" + " is the default.");
+            "The server-side assignors available to groups that use the consumer protocol. The first one"
+                    + " is the default.");
     public static final ConfigKey<String> CONSUMER_MIGRATION_POLICY = key(
             "group.consumer.migration.policy",
             oneOf("bidirectional", "upgrade", "downgrade", "disabled"),
             "bidirectional",
             "",
-            "The allowed conversions between group protocols. An upgrade converts a classic group when a" + " member that uses the consumer protocol joins. A downgrade converts it back when the last" + " such member leaves.");
+            "The allowed conversions between group protocols. An upgrade converts a classic group when a"
+                    + " member that uses the consumer protocol joins. A downgrade converts it back when the last"
+                    + " such member leaves.");
     public static final ConfigKey<Integer> OFFSETS_RETENTION_MINUTES = key(
             "offsets.retention.minutes",
             integer(1, Integer.MAX_VALUE),
@@ -124,33 +130,39 @@ public final class CoordinatorKeys {
             integer(0, 1 << 20),
             "4096",
             "characters",
-            "The maximum length of the metadata string in an offset commit. Despite the name, the limit" + " counts characters, as in Kafka.");
+            "The maximum length of the metadata string in an offset commit. Despite the name, the limit"
+                    + " counts characters, as in Kafka.");
     public static final ConfigKey<Integer> OFFSETS_TOPIC_PARTITIONS = key(
             "offsets.topic.num.partitions",
             integer(1, 10_000),
             "50",
             "partitions",
-            "The number of partitions with which __consumer_offsets is created. Each group is assigned to" + " one partition.");
+            "The number of partitions with which __consumer_offsets is created. Each group is assigned to"
+                    + " one partition.");
     public static final ConfigKey<Integer> OFFSETS_TOPIC_REPLICATION_FACTOR = key(
             "offsets.topic.replication.factor",
             integer(-1, Short.MAX_VALUE),
             "-1",
             "replicas",
-            "The replication factor with which __consumer_offsets is created. The value -1 means one" + " replica per broker, up to 3.");
+            "The replication factor with which __consumer_offsets is created. The value -1 means one"
+                    + " replica per broker, up to 3.");
 
     public static final ConfigKey<Integer> STATE_MAX_HEAP_PERCENT = key(
             "coordinator.state.max.heap.percent",
             integer(1, 90),
             "25",
             "% of the heap",
-            "The memory limit for the groups, committed offsets and transactional ids that this broker" + " coordinates. Above the limit, requests that add state are rejected.");
+            "The memory limit for the groups, committed offsets and transactional ids that this broker"
+                    + " coordinates. Above the limit, requests that add state are rejected.");
 
     public static final ConfigKey<Integer> LOAD_MAX_HEAP_PERCENT = key(
             "coordinator.load.max.heap.percent",
             integer(1, 90),
             "60",
             "% of the heap",
-            "The memory limit for loading stored coordinator state after a restart or failover. The" + " effective limit is never below coordinator.state.max.heap.percent. A coordinator partition" + " that does not fit stays on disk and is unavailable.");
+            "The memory limit for loading stored coordinator state after a restart or failover. The"
+                    + " effective limit is never below coordinator.state.max.heap.percent. A coordinator partition"
+                    + " that does not fit stays on disk and is unavailable.");
 
     private CoordinatorKeys() {}
 

@@ -12,13 +12,16 @@ public final class GatewayKeys {
             whole(0, 600_000),
             "20000",
             "ms",
-            "The maximum time that a gateway holds a request while its leader or coordinator is changing" + " or unavailable. After that, the client receives a retriable error. Set it lower than the" + " request timeout of your clients.");
+            "The maximum time that a gateway holds a request while its leader or coordinator is changing"
+                    + " or unavailable. After that, the client receives a retriable error. Set it lower than the"
+                    + " request timeout of your clients.");
     public static final ConfigKey<Long> HOLD_MAX_BYTES = key(
             "gateway.hold.max.bytes",
             whole(0, Long.MAX_VALUE),
             "33554432",
             "bytes",
-            "The maximum total size of the requests that a gateway holds for all clients. Requests beyond" + " the limit are rejected immediately.");
+            "The maximum total size of the requests that a gateway holds for all clients. Requests beyond"
+                    + " the limit are rejected immediately.");
 
     private GatewayKeys() {}
 

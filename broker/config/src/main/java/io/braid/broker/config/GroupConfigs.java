@@ -53,7 +53,8 @@ public final class GroupConfigs {
                 : Optional.of(new ConfigProblem(
                         name,
                         value,
-                        "must be from " + least + " to " + greatest + " (" + bounds.least() + " and " + bounds.greatest() + ")"));
+                        "must be from " + least + " to " + greatest + " (" + bounds.least() + " and "
+                                + bounds.greatest() + ")"));
     }
 
     /** Returns every key with its effective value and source. */

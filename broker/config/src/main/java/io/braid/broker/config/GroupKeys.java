@@ -20,7 +20,8 @@ public final class GroupKeys {
                                     integer(1, Integer.MAX_VALUE),
                                     "45000",
                                     "ms",
-                                    "The session timeout for the consumer protocol. The coordinator removes a member that sends" + " no heartbeat for this long. The value must be within the broker's limits.")
+                                    "The session timeout for the consumer protocol. The coordinator removes a member that sends"
+                                            + " no heartbeat for this long. The value must be within the broker's limits.")
                             .defaultFrom(CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS),
                     key(
                                     "consumer.heartbeat.interval.ms",
@@ -34,7 +35,8 @@ public final class GroupKeys {
                                     integer(0, Integer.MAX_VALUE),
                                     "1000",
                                     "ms",
-                                    "The minimum time between two assignments. Changes during this time are included in the next" + " assignment. The value must be within the broker's limits.")
+                                    "The minimum time between two assignments. Changes during this time are included in the next"
+                                            + " assignment. The value must be within the broker's limits.")
                             .defaultFrom(CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS))
             .section(
                     "Share groups",
@@ -119,7 +121,12 @@ public final class GroupKeys {
                                     "ms",
                                     "The heartbeat interval of the group's members.")
                             .defaultFrom(OtherGroupKeys.STREAMS_HEARTBEAT_INTERVAL_MS),
-                    key("streams.num.standby.replicas", integer(0, 2), "0", "", "The number of standby replicas for each stateful task.")
+                    key(
+                                    "streams.num.standby.replicas",
+                                    integer(0, 2),
+                                    "0",
+                                    "",
+                                    "The number of standby replicas for each stateful task.")
                             .defaultFrom(OtherGroupKeys.STREAMS_NUM_STANDBY_REPLICAS),
                     key(
                                     "streams.initial.rebalance.delay.ms",

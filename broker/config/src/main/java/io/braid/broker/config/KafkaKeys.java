@@ -37,7 +37,8 @@ final class KafkaKeys {
                             "The number of connections is limited, but not the rate at which they are accepted.",
                             count("max.connection.creation.rate", "2147483647").atRunTime()),
                     because(
-                            "A follower has two connections to each leader, regardless of the number of partitions, and" + " the leader sends available data immediately.",
+                            "A follower has two connections to each leader, regardless of the number of partitions, and"
+                                    + " the leader sends available data immediately.",
                             count("num.replica.fetchers", "1").atRunTime(),
                             count("replica.fetch.backoff.ms", "1000"),
                             count("replica.fetch.min.bytes", "1"),
@@ -58,13 +59,15 @@ final class KafkaKeys {
                             count("alter.log.dirs.replication.quota.window.size.seconds", "1"),
                             count("num.replica.alter.log.dirs.threads", "")),
                     because(
-                            "A failed log directory is taken offline immediately, and shards write checkpoints based on" + " size. See log.checkpoint.bytes.",
+                            "A failed log directory is taken offline immediately, and shards write checkpoints based on"
+                                    + " size. See log.checkpoint.bytes.",
                             large("log.dir.failure.timeout.ms", "30000"),
                             large("replica.high.watermark.checkpoint.interval.ms", "5000"),
                             count("log.flush.offset.checkpoint.interval.ms", "60000"),
                             count("log.flush.start.offset.checkpoint.interval.ms", "60000")),
                     because(
-                            "Shards already seal their segments at different times, and log.flush.interval.ms controls" + " flushing.",
+                            "Shards already seal their segments at different times, and log.flush.interval.ms controls"
+                                    + " flushing.",
                             large("log.roll.jitter.ms", "").atRunTime(),
                             count("log.roll.jitter.hours", "0"),
                             large("log.flush.scheduler.interval.ms", "9223372036854775807")),
@@ -87,7 +90,8 @@ final class KafkaKeys {
                             count("internal.metadata.log.segment.bytes", ""),
                             count("internal.metadata.max.batch.size.in.bytes", "8388608")),
                     because(
-                            "The controllers use the Raft implementation of Apache Ratis. Use braid quorum to change the" + " membership.",
+                            "The controllers use the Raft implementation of Apache Ratis. Use braid quorum to change the"
+                                    + " membership.",
                             count("metadata.max.idle.interval.ms", "500"),
                             count("controller.quorum.append.linger.ms", "25"),
                             key("controller.quorum.auto.join.enable", bool(), "false"),
@@ -112,7 +116,8 @@ final class KafkaKeys {
                             "A node always transfers its leadership when it is shut down.",
                             key("controlled.shutdown.enable", bool(), "true")),
                     because(
-                            "Nodes connect to each other on dedicated listeners. See controller.listener and" + " inter.broker.listener.",
+                            "Nodes connect to each other on dedicated listeners. See controller.listener and"
+                                    + " inter.broker.listener.",
                             key("inter.broker.listener.name", text(), ""),
                             CONTROLLER_LISTENER_NAMES,
                             list("early.start.listeners", "")),
@@ -171,7 +176,8 @@ final class KafkaKeys {
                             key("remote.log.storage.manager.class.path", text(), ""),
                             key("remote.log.storage.manager.impl.prefix", text(), "rsm.config.")),
                     because(
-                            "Groups are managed by the threads of the shards that store their offsets (see" + " shard.threads). Pending writes to a shard are batched.",
+                            "Groups are managed by the threads of the shards that store their offsets (see"
+                                    + " shard.threads). Pending writes to a shard are batched.",
                             count("group.coordinator.threads", "4"),
                             count("group.coordinator.background.threads", "2"),
                             count("group.coordinator.append.linger.ms", "-1"),
@@ -187,7 +193,8 @@ final class KafkaKeys {
                             "An offset commit completes when the in-sync replicas have it. Clients apply their own timeout.",
                             count("offsets.commit.timeout.ms", "5000")),
                     because(
-                            "Committed offsets are stored uncompressed in the segments of a shard, and are read like" + " other records.",
+                            "Committed offsets are stored uncompressed in the segments of a shard, and are read like"
+                                    + " other records.",
                             count("offsets.load.buffer.size", "5242880"),
                             count("offsets.topic.compression.codec", "0"),
                             count("offsets.topic.segment.bytes", "104857600")),
@@ -256,7 +263,9 @@ final class KafkaKeys {
             oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
             "PLAINTEXT",
             "",
-            "Kafka's security protocol between brokers. Braid's brokers use mutual TLS if" + " cluster.tls.key.file is set, regardless of this value. Any value other than PLAINTEXT" + " requires that key, or an inter.broker.listener on the loopback interface.");
+            "Kafka's security protocol between brokers. Braid's brokers use mutual TLS if"
+                    + " cluster.tls.key.file is set, regardless of this value. Any value other than PLAINTEXT"
+                    + " requires that key, or an inter.broker.listener on the loopback interface.");
     static final ConfigKey<Boolean> REMOTE_STORAGE = ConfigKey.key(
             "remote.log.storage.system.enable",
             ConfigType.of(Wire.BOOLEAN, "false, because remote storage is not supported", text -> {
@@ -279,13 +288,19 @@ final class KafkaKeys {
                 .refuse("principal.builder.class", noClasses)
                 .refuse("create.topic.policy.class.name", "topic creation policies are not supported")
                 .refuse("alter.config.policy.class.name", "config policies are not supported")
-                .refuse("client.quota.callback.class", "quota callbacks are not supported; set quotas with braid quotas")
-                .refuse("config.providers", "config providers are not supported; use literal values or environment variables")
+                .refuse(
+                        "client.quota.callback.class",
+                        "quota callbacks are not supported; set quotas with braid quotas")
+                .refuse(
+                        "config.providers",
+                        "config providers are not supported; use literal values or environment variables")
                 .refuse(
                         "controller.quorum.bootstrap.servers",
                         "controller discovery is not supported; list all controllers in controller.quorum.voters")
                 .refuse("zookeeper.", "ZooKeeper is not supported; list the controllers in controller.quorum.voters")
-                .refuse("cordoned.log.dirs", "log directories cannot be cordoned; drain the broker with braid shards drain")
+                .refuse(
+                        "cordoned.log.dirs",
+                        "log directories cannot be cordoned; drain the broker with braid shards drain")
                 .refuse("security.providers", noClasses)
                 .refuse("rsm.config.", "remote storage is not supported")
                 .refuse("rlmm.config.", "remote storage is not supported")

@@ -19,7 +19,8 @@ public final class ListenerKeys {
                     ListenerKeys::protocols),
             "",
             "",
-            "The security protocol of each listener, by listener name. A listener that is named after a" + " protocol uses that protocol by default.");
+            "The security protocol of each listener, by listener name. A listener that is named after a"
+                    + " protocol uses that protocol by default.");
 
     /** Valid only as {@code listener.name.NAME.gateway}. See {@link ListenerConfig}. */
     public static final ConfigKey<Boolean> GATEWAY = key(
@@ -27,7 +28,8 @@ public final class ListenerKeys {
             ConfigType.bool(),
             "false",
             "",
-            "Whether the listener is a gateway. Its clients see only this node, which forwards their" + " requests to the other brokers.");
+            "Whether the listener is a gateway. Its clients see only this node, which forwards their"
+                    + " requests to the other brokers.");
 
     /** Valid only as {@code listener.name.NAME.gateway.direct}. */
     public static final ConfigKey<String> DIRECT = key(
@@ -35,7 +37,8 @@ public final class ListenerKeys {
             ConfigType.text(),
             "",
             "",
-            "The listener whose addresses Braid's own clients can try in order to bypass this gateway and" + " connect to all brokers directly.");
+            "The listener whose addresses Braid's own clients can try in order to bypass this gateway and"
+                    + " connect to all brokers directly.");
 
     private ListenerKeys() {}
 

@@ -14,49 +14,61 @@ public final class MemoryKeys {
             integer(1, 100),
             "10",
             "% of the heap",
-            "The memory limit for decoded requests whose responses have not been sent. Further requests" + " wait. If a single request exceeds the limit, its connection is closed.");
+            "The memory limit for decoded requests whose responses have not been sent. Further requests"
+                    + " wait. If a single request exceeds the limit, its connection is closed.");
     public static final ConfigKey<Integer> RESPONSE_HEAP_PERCENT = key(
             "response.heap.percent",
             integer(1, 100),
             "10",
             "% of the heap",
-            "The memory limit for list and describe responses that are not yet encoded. A response that" + " exceeds the limit by itself is replaced with a POLICY_VIOLATION error.");
+            "The memory limit for list and describe responses that are not yet encoded. A response that"
+                    + " exceeds the limit by itself is replaced with a POLICY_VIOLATION error.");
     public static final ConfigKey<Integer> RESPONSE_BUFFER_PERCENT = key(
             "response.buffer.percent",
             integer(1, 100),
             "20",
             "% of direct memory",
-            "The memory limit for encoded responses that clients have not read yet. Further responses" + " wait. A response that exceeds the limit by itself is replaced with a POLICY_VIOLATION" + " error.");
+            "The memory limit for encoded responses that clients have not read yet. Further responses"
+                    + " wait. A response that exceeds the limit by itself is replaced with a POLICY_VIOLATION"
+                    + " error.");
     public static final ConfigKey<Integer> FETCH_SESSION_HEAP_PERCENT = key(
             "fetch.session.heap.percent",
             integer(1, 100),
             "35",
             "% of the heap",
-            "The memory limit for incremental fetch sessions, which use 256 bytes per partition. Above" + " the limit, clients fetch without a session.");
+            "The memory limit for incremental fetch sessions, which use 256 bytes per partition. Above"
+                    + " the limit, clients fetch without a session.");
     public static final ConfigKey<Integer> METADATA_HEAP_PERCENT = key(
             MetadataBudget.SETTING,
             integer(1, 100),
             "40",
             "% of the heap",
-            "The memory limit for topics (about 200 bytes each), configs, users, quotas and ACLs. Above" + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose" + " a value that fits the smallest heap.");
+            "The memory limit for topics (about 200 bytes each), configs, users, quotas and ACLs. Above"
+                    + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose"
+                    + " a value that fits the smallest heap.");
     public static final ConfigKey<Integer> PARTITION_HEAP_PERCENT = key(
             "partition.state.max.heap.percent",
             integer(1, 100),
             "50",
             "% of the heap",
-            "The memory limit for partitions that have data on this broker, which use 100 bytes each." + " Above the limit, the first write to any other partition is rejected.");
+            "The memory limit for partitions that have data on this broker, which use 100 bytes each."
+                    + " Above the limit, the first write to any other partition is rejected.");
     public static final ConfigKey<Integer> PRODUCER_HEAP_PERCENT = key(
             "producer.state.max.heap.percent",
             integer(1, 100),
             "20",
             "% of the heap",
-            "The memory limit for producer sequence numbers in one pool of shards, at 42 bytes per" + " producer and partition. Each shard gets an equal share of at least 1 MiB. If" + " producer.state.max.bytes is set, it applies instead.");
+            "The memory limit for producer sequence numbers in one pool of shards, at 42 bytes per"
+                    + " producer and partition. Each shard gets an equal share of at least 1 MiB. If"
+                    + " producer.state.max.bytes is set, it applies instead.");
     public static final ConfigKey<Integer> STATE_HEAP_PERCENT = key(
             "state.max.heap.percent",
             integer(1, 100),
             "70",
             "% of the heap",
-            "The combined memory limit for metadata, partitions, producers, coordinator state and fetch" + " sessions. Each individual limit shrinks to the memory that the others leave free, but not" + " below a tenth of its configured value.");
+            "The combined memory limit for metadata, partitions, producers, coordinator state and fetch"
+                    + " sessions. Each individual limit shrinks to the memory that the others leave free, but not"
+                    + " below a tenth of its configured value.");
 
     private MemoryKeys() {}
 

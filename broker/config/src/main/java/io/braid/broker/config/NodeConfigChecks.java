@@ -46,7 +46,9 @@ final class NodeConfigChecks {
                 refuse(NodeKeys.ADVERTISED_LISTENERS, listener.name() + " is not defined in listeners");
             }
             if (listener.address().isWildcard()) {
-                refuse(NodeKeys.ADVERTISED_LISTENERS, "clients cannot connect to the wildcard address " + listener + "; specify a host");
+                refuse(
+                        NodeKeys.ADVERTISED_LISTENERS,
+                        "clients cannot connect to the wildcard address " + listener + "; specify a host");
             }
         }
         for (Listener listener : clients) {
@@ -81,12 +83,15 @@ final class NodeConfigChecks {
             if (protocol.isEmpty()) {
                 refuse(
                         ListenerKeys.PROTOCOLS,
-                        "defines no security protocol for " + listener + "; add " + listener.name() + ":PLAINTEXT or another protocol");
+                        "defines no security protocol for " + listener + "; add " + listener.name()
+                                + ":PLAINTEXT or another protocol");
             }
         }
         SecurityProtocol admin = ListenerConfig.ofAdmin(values).protocol();
         if (admin != SecurityProtocol.PLAINTEXT && admin != SecurityProtocol.SSL) {
-            refuse(ListenerKeys.PROTOCOLS, "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
+            refuse(
+                    ListenerKeys.PROTOCOLS,
+                    "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
         List<String> prefixes = Stream.concat(clients.stream().map(Listener::name), Stream.of(ListenerConfig.ADMIN))
                 .map(name -> ListenerConfig.PREFIX + name.toLowerCase(Locale.ROOT) + ".")
@@ -94,7 +99,8 @@ final class NodeConfigChecks {
         values.given().forEach((name, text) -> {
             if (name.startsWith(ListenerConfig.PREFIX) && prefixes.stream().noneMatch(name::startsWith)) {
                 ConfigKey<?> key = values.table().find(name).orElseThrow();
-                problems.add(new ConfigProblem(name, key.shown(text), "refers to a listener that is not defined in listeners"));
+                problems.add(new ConfigProblem(
+                        name, key.shown(text), "refers to a listener that is not defined in listeners"));
             }
         });
     }
@@ -123,7 +129,9 @@ final class NodeConfigChecks {
             refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "must contain only one address");
         }
         if (advertised.stream().anyMatch(HostPort::isWildcard)) {
-            refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "brokers cannot connect to a wildcard address; specify a host");
+            refuse(
+                    NodeKeys.ADVERTISED_INTER_BROKER_LISTENER,
+                    "brokers cannot connect to a wildcard address; specify a host");
         }
         if (advertised.isEmpty() && values.get(NodeKeys.INTER_BROKER_LISTENER).isWildcard()) {
             refuse(

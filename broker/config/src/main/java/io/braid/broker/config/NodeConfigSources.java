@@ -199,7 +199,8 @@ public final class NodeConfigSources {
         }
         Map<String, String> settings = JaasFile.settings(jaasFile.get(), config);
         if (settings.isEmpty()) {
-            warnings.add("event=jaas_file_unused file=" + jaasFile.get() + " reason=\"no SASL listener uses a login module from a KafkaServer section\"");
+            warnings.add("event=jaas_file_unused file=" + jaasFile.get()
+                    + " reason=\"no SASL listener uses a login module from a KafkaServer section\"");
             return config;
         }
         all.putAll(settings);

@@ -27,15 +27,23 @@ public final class NodeKeys {
 
     // ---- node
     public static final ConfigKey<Integer> NODE_ID = key(
-            "node.id", integer(0, Integer.MAX_VALUE), "1", "", "The id of this node in the cluster. Never reuse an id.");
+            "node.id",
+            integer(0, Integer.MAX_VALUE),
+            "1",
+            "",
+            "The id of this node in the cluster. Never reuse an id.");
     public static final ConfigKey<List<Role>> PROCESS_ROLES = key(
             "process.roles",
             listOf("a list of broker, controller", false, t -> Role.valueOf(t.toUpperCase(Locale.ROOT))),
             "broker,controller",
             "",
             "The roles of this node. A node with both roles can run standalone.");
-    public static final ConfigKey<String> BROKER_RACK =
-            key("broker.rack", text(), "", "", "The rack or availability zone of this node. Replicas are spread across racks.");
+    public static final ConfigKey<String> BROKER_RACK = key(
+            "broker.rack",
+            text(),
+            "",
+            "",
+            "The rack or availability zone of this node. Replicas are spread across racks.");
 
     // ---- listeners
     public static final ConfigKey<List<Listener>> LISTENERS = key(
@@ -43,27 +51,37 @@ public final class NodeKeys {
             listOf(NAMED_ADDRESSES, false, Listener::parse),
             "PLAINTEXT://127.0.0.1:9092",
             "",
-            "The addresses on which the node listens for Kafka clients. Port 0 selects a free port, which" + " the node prints in its ready line.");
+            "The addresses on which the node listens for Kafka clients. Port 0 selects a free port, which"
+                    + " the node prints in its ready line.");
     public static final ConfigKey<List<Listener>> ADVERTISED_LISTENERS = key(
             "advertised.listeners",
             listOf(NAMED_ADDRESSES, true, Listener::parse),
             "",
             "",
-            "The addresses that the node advertises to clients, by listener name. If not set, the" + " addresses in listeners are used.");
+            "The addresses that the node advertises to clients, by listener name. If not set, the"
+                    + " addresses in listeners are used.");
     public static final ConfigKey<HostPort> CONTROLLER_LISTENER = key(
-            "controller.listener", ADDRESS, "127.0.0.1:9093", "", "The address on which this node's controller listens for brokers.");
+            "controller.listener",
+            ADDRESS,
+            "127.0.0.1:9093",
+            "",
+            "The address on which this node's controller listens for brokers.");
     public static final ConfigKey<HostPort> RAFT_LISTENER = key(
             "raft.listener",
             ADDRESS,
             "127.0.0.1:9094",
             "",
-            "The address on which this node's controller listens for other controllers. Keep it on a" + " private network.");
+            "The address on which this node's controller listens for other controllers. Keep it on a"
+                    + " private network.");
     public static final ConfigKey<HostPort> INTER_BROKER_LISTENER = key(
             "inter.broker.listener",
             ADDRESS,
             "127.0.0.1:9095",
             "",
-            "The address from which other brokers replicate the shards that this broker leads. Keep it on" + " a private network and never expose it to clients, because anyone who can connect could" + " impersonate a replica. If neither this key nor controller.quorum.voters is set, the node" + " uses a free port.");
+            "The address from which other brokers replicate the shards that this broker leads. Keep it on"
+                    + " a private network and never expose it to clients, because anyone who can connect could"
+                    + " impersonate a replica. If neither this key nor controller.quorum.voters is set, the node"
+                    + " uses a free port.");
     public static final ConfigKey<List<HostPort>> ADVERTISED_INTER_BROKER_LISTENER = key(
             "advertised.inter.broker.listener",
             listOf("host:port", true, HostPort::parse),
@@ -75,7 +93,8 @@ public final class NodeKeys {
             ADDRESS,
             "127.0.0.1:9644",
             "",
-            "The address of the HTTP server, which serves the console at /, the [REST API](../guides/http.md) at" + " /v1, and /metrics, /healthz and /readyz.");
+            "The address of the HTTP server, which serves the console at /, the [REST API](../guides/http.md) at"
+                    + " /v1, and /metrics, /healthz and /readyz.");
     public static final ConfigKey<List<String>> HTTP_HOST_NAMES = key(
             "http.host.names",
             listOf("a list of host names", true, name -> {
@@ -84,13 +103,16 @@ public final class NodeKeys {
             }),
             "",
             "",
-            "Additional host names that browsers use to reach admin.listener. The name localhost and the" + " hosts in listeners and advertised.listeners are always allowed. The /v1 API rejects" + " requests for any other name, because it could belong to a third-party site.");
+            "Additional host names that browsers use to reach admin.listener. The name localhost and the"
+                    + " hosts in listeners and advertised.listeners are always allowed. The /v1 API rejects"
+                    + " requests for any other name, because it could belong to a third-party site.");
     public static final ConfigKey<Integer> HTTP_MEMORY_PERCENT = key(
             "http.memory.percent",
             integer(1, 50),
             "10",
             "% of the heap",
-            "The memory limit for HTTP request bodies and unsent responses. The effective limit is at" + " least 32 MiB. One authenticated user may use half of it.");
+            "The memory limit for HTTP request bodies and unsent responses. The effective limit is at"
+                    + " least 32 MiB. One authenticated user may use half of it.");
 
     // ---- log
     public static final ConfigKey<List<String>> LOG_DIRS = key(
@@ -104,7 +126,10 @@ public final class NodeKeys {
             oneOf(FlushMode.class),
             "replicated",
             "",
-            "Determines when a write is acknowledged. With `replicated`, a write is acknowledged once it" + " is in the page cache of the in-sync replicas. It survives a process crash, and it survives" + " a power failure if one of those replicas keeps power. With `group`, a write is acknowledged" + " after an fsync that it shares with concurrent writes, and it survives a power failure.");
+            "Determines when a write is acknowledged. With `replicated`, a write is acknowledged once it"
+                    + " is in the page cache of the in-sync replicas. It survives a process crash, and it survives"
+                    + " a power failure if one of those replicas keeps power. With `group`, a write is acknowledged"
+                    + " after an fsync that it shares with concurrent writes, and it survives a power failure.");
     public static final ConfigKey<Integer> LOG_FLUSH_BYTES = key(
             "log.flush.bytes",
             integer(64 << 10, Integer.MAX_VALUE),
@@ -130,7 +155,8 @@ public final class NodeKeys {
             integer(MIB, 1 << 30),
             "1048576",
             "bytes",
-            "The size of the first segment in a shard's log. Each subsequent segment doubles in size, up" + " to log.segment.bytes.");
+            "The size of the first segment in a shard's log. Each subsequent segment doubles in size, up"
+                    + " to log.segment.bytes.");
     public static final ConfigKey<Long> LOG_ROLL_MS = key(
                     "log.roll.ms",
                     whole(1, Long.MAX_VALUE),
@@ -143,19 +169,22 @@ public final class NodeKeys {
             whole(MIB, Long.MAX_VALUE),
             "33554432",
             "bytes",
-            "The number of bytes written to a shard's log between two checkpoints of its tables. This" + " bounds the data that a restart replays.");
+            "The number of bytes written to a shard's log between two checkpoints of its tables. This"
+                    + " bounds the data that a restart replays.");
     public static final ConfigKey<Long> LOG_MIN_FREE_BYTES = key(
             "log.min.free.bytes",
             whole(0, Long.MAX_VALUE),
             "67108864",
             "bytes",
-            "The minimum free space in a log directory. Below it, the directory becomes read-only:" + " producers receive an error, and reads continue.");
+            "The minimum free space in a log directory. Below it, the directory becomes read-only:"
+                    + " producers receive an error, and reads continue.");
     public static final ConfigKey<Integer> RECOVERY_THREADS = key(
                     "num.recovery.threads.per.data.dir",
                     integer(1, 256),
                     "2",
                     "threads",
-                    "The number of shards per log directory that are recovered concurrently. Dynamic updates are" + " accepted but have no effect.")
+                    "The number of shards per log directory that are recovered concurrently. Dynamic updates are"
+                            + " accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_ID_EXPIRATION_MS = key(
                     "producer.id.expiration.ms",
@@ -169,7 +198,8 @@ public final class NodeKeys {
             whole(MIB, Long.MAX_VALUE),
             "67108864",
             "bytes",
-            "The memory limit for producer sequence state in each shard. Above the limit, the producers" + " that have been idle longest are evicted.");
+            "The memory limit for producer sequence state in each shard. Above the limit, the producers"
+                    + " that have been idle longest are evicted.");
     public static final ConfigKey<Long> RETENTION_CHECK_INTERVAL_MS = key(
             "log.retention.check.interval.ms",
             whole(1, Long.MAX_VALUE),
@@ -183,7 +213,8 @@ public final class NodeKeys {
                     integer(0, 256),
                     "0",
                     "threads",
-                    "The number of event loops for the client listeners. The value 0 means one per core. Dynamic" + " updates are accepted but have no effect.")
+                    "The number of event loops for the client listeners. The value 0 means one per core. Dynamic"
+                            + " updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS = key(
                     "max.connections",
@@ -197,7 +228,8 @@ public final class NodeKeys {
                     integer(0, Integer.MAX_VALUE),
                     "2147483647",
                     "connections",
-                    "The maximum number of client connections from one IP address. Further connections are closed" + " immediately. The value 0 allows only the addresses in max.connections.per.ip.overrides.")
+                    "The maximum number of client connections from one IP address. Further connections are closed"
+                            + " immediately. The value 0 allows only the addresses in max.connections.per.ip.overrides.")
             .atRunTime();
     public static final ConfigKey<List<AddressLimit>> MAX_CONNECTIONS_PER_IP_OVERRIDES = key(
                     "max.connections.per.ip.overrides",
@@ -205,14 +237,17 @@ public final class NodeKeys {
                             Wire.STRING, "a list of host:connections, such as 10.0.0.7:100", AddressLimit::parseList),
                     "",
                     "",
-                    "Overrides of max.connections.per.ip for individual IP addresses or host names. Host names" + " are resolved when the key is set.")
+                    "Overrides of max.connections.per.ip for individual IP addresses or host names. Host names"
+                            + " are resolved when the key is set.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_USER = key(
                     "max.connections.per.user",
                     integer(0, Integer.MAX_VALUE),
                     "0",
                     "connections",
-                    "The maximum number of client connections for one authenticated user. Further connections are" + " closed after authentication. The value 0 means 90% of max.connections. The limit does not" + " apply to ANONYMOUS.")
+                    "The maximum number of client connections for one authenticated user. Further connections are"
+                            + " closed after authentication. The value 0 means 90% of max.connections. The limit does not"
+                            + " apply to ANONYMOUS.")
             .atRunTime();
     public static final ConfigKey<Long> CONNECTIONS_MAX_IDLE_MS = key(
             "connections.max.idle.ms",
@@ -256,17 +291,24 @@ public final class NodeKeys {
                     }),
             "268435456",
             "bytes",
-            "The maximum total size of the requests in memory, across all connections. Above the limit," + " the node stops reading from connections until some requests complete. The limit is capped" + " at a quarter of the direct memory, which by default is as large as the heap.");
+            "The maximum total size of the requests in memory, across all connections. Above the limit,"
+                    + " the node stops reading from connections until some requests complete. The limit is capped"
+                    + " at a quarter of the direct memory, which by default is as large as the heap.");
     public static final ConfigKey<Long> CONNECTION_MAX_RESPONSE_BYTES = key(
             "connection.max.response.bytes",
             whole(64 << 10, Long.MAX_VALUE),
             "16777216",
             "bytes",
-            "The maximum size of the unsent responses on one connection. Above the limit, the node stops" + " reading from the connection until they drain.");
+            "The maximum size of the unsent responses on one connection. Above the limit, the node stops"
+                    + " reading from the connection until they drain.");
 
     // ---- produce and fetch
-    public static final ConfigKey<Integer> SHARD_THREADS =
-            key("shard.threads", integer(1, 256), "4", "threads", "The number of threads that own the shards and append to their logs.");
+    public static final ConfigKey<Integer> SHARD_THREADS = key(
+            "shard.threads",
+            integer(1, 256),
+            "4",
+            "threads",
+            "The number of threads that own the shards and append to their logs.");
     public static final ConfigKey<Integer> IO_THREADS = key(
                     "num.io.threads",
                     integer(1, 1024),
@@ -274,14 +316,20 @@ public final class NodeKeys {
                     "threads",
                     "The number of threads for requests that may block on disk I/O.")
             .atRunTime();
-    public static final ConfigKey<Integer> FETCH_MAX_BYTES =
-            key("fetch.max.bytes", integer(1024, Integer.MAX_VALUE), "57671680", "bytes", "The maximum size of a fetch response.");
+    public static final ConfigKey<Integer> FETCH_MAX_BYTES = key(
+            "fetch.max.bytes",
+            integer(1024, Integer.MAX_VALUE),
+            "57671680",
+            "bytes",
+            "The maximum size of a fetch response.");
     public static final ConfigKey<Long> FETCH_INFLIGHT_MAX_BYTES = key(
             "fetch.inflight.max.bytes",
             whole(MIB, Long.MAX_VALUE),
             "268435456",
             "bytes",
-            "The memory limit for records that have been read for fetch requests but not yet sent. Above" + " the limit, responses shrink to 64 KiB. The limit is capped at an eighth of the direct" + " memory.");
+            "The memory limit for records that have been read for fetch requests but not yet sent. Above"
+                    + " the limit, responses shrink to 64 KiB. The limit is capped at an eighth of the direct"
+                    + " memory.");
     /** Kafka's class name for the selector that it uses by default. */
     static final String LEADER_SELECTOR = "org.apache.kafka.common.replica.LeaderSelector";
 
@@ -290,7 +338,9 @@ public final class NodeKeys {
             oneOf(LEADER_SELECTOR, "org.apache.kafka.common.replica.RackAwareReplicaSelector"),
             LEADER_SELECTOR,
             "",
-            "Selects the replica that serves consumers that set client.rack. With" + " RackAwareReplicaSelector, a consumer outside the leader's rack reads from an in-sync" + " replica whose broker.rack matches its own.");
+            "Selects the replica that serves consumers that set client.rack. With"
+                    + " RackAwareReplicaSelector, a consumer outside the leader's rack reads from an in-sync"
+                    + " replica whose broker.rack matches its own.");
     public static final ConfigKey<Integer> MAX_FETCH_SESSIONS = key(
             "max.incremental.fetch.session.cache.slots",
             integer(0, Integer.MAX_VALUE),
@@ -326,7 +376,11 @@ public final class NodeKeys {
                     HTTP_MEMORY_PERCENT)
             .section(
                     "Gateways",
-                    "Set `listener.name.NAME.gateway=true`, with the name in lower case, to make a listener a" + " [gateway](../concepts/routing.md). Its clients only need to reach this node. Set" + " `listener.name.NAME.gateway.direct` to the name of another listener to let Braid's own" + " clients try that listener's addresses once. If they can reach all brokers there, they stop" + " using the gateway.",
+                    "Set `listener.name.NAME.gateway=true`, with the name in lower case, to make a listener a"
+                            + " [gateway](../concepts/routing.md). Its clients only need to reach this node. Set"
+                            + " `listener.name.NAME.gateway.direct` to the name of another listener to let Braid's own"
+                            + " clients try that listener's addresses once. If they can reach all brokers there, they stop"
+                            + " using the gateway.",
                     GatewayKeys.all())
             .section(
                     "Log",
@@ -395,7 +449,8 @@ public final class NodeKeys {
                     CONNECTION_MAX_RESPONSE_BYTES)
             .section(
                     "Memory for requests and responses",
-                    "If a listener authenticates clients, one user can use at most three quarters of the part of" + " each budget that other users leave free. See [protocol](protocol.md#memory).",
+                    "If a listener authenticates clients, one user can use at most three quarters of the part of"
+                            + " each budget that other users leave free. See [protocol](protocol.md#memory).",
                     MemoryKeys.all())
             .section(
                     "Produce and fetch",
@@ -469,11 +524,15 @@ public final class NodeKeys {
                     QuorumKeys.RAFT_TLS_AUTHORITY)
             .section(
                     "TLS for clients",
-                    "These keys apply to listeners that use `SSL` or `SASL_SSL`. To set a key for one listener" + " only, use `listener.name.NAME.KEY`, with the name in lower case. The node reloads the files" + " when they change. See [security](../guides/security.md) for how to create them.",
+                    "These keys apply to listeners that use `SSL` or `SASL_SSL`. To set a key for one listener"
+                            + " only, use `listener.name.NAME.KEY`, with the name in lower case. The node reloads the files"
+                            + " when they change. See [security](../guides/security.md) for how to create them.",
                     SslKeys.all())
             .section(
                     "SASL authentication",
-                    "These keys apply to listeners that use `SASL_SSL` or `SASL_PLAINTEXT`. Use" + " `listener.name.NAME.KEY` to set a key for one listener, and" + " `listener.name.NAME.MECHANISM.KEY` to set it for one mechanism of that listener.",
+                    "These keys apply to listeners that use `SASL_SSL` or `SASL_PLAINTEXT`. Use"
+                            + " `listener.name.NAME.KEY` to set a key for one listener, and"
+                            + " `listener.name.NAME.MECHANISM.KEY` to set it for one mechanism of that listener.",
                     SaslKeys.all())
             .section(
                     "TLS between nodes",
@@ -500,7 +559,9 @@ public final class NodeKeys {
                     TopicDefaultKeys.LOG_LOCAL_RETENTION_BYTES)
             .section(
                     "Kafka keys that have no effect",
-                    "These keys are accepted so that configuration files and tools written for Kafka work. The" + " node logs any that are set when it starts. Kafka keys that cannot be ignored safely, such" + " as `create.topic.policy.class.name`, are rejected.",
+                    "These keys are accepted so that configuration files and tools written for Kafka work. The"
+                            + " node logs any that are set when it starts. Kafka keys that cannot be ignored safely, such"
+                            + " as `create.topic.policy.class.name`, are rejected.",
                     Stream.of(KafkaKeys.UNUSED, SslKeys.UNUSED, SaslKeys.UNUSED)
                             .flatMap(List::stream)
                             .toList())

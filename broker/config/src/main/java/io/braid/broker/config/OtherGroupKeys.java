@@ -55,7 +55,11 @@ final class OtherGroupKeys {
             .atRunTime()
             .ignored(NOT_YET);
     static final ConfigKey<Integer> SHARE_MAX_SIZE = key(
-                    "group.share.max.size", integer(1, 1000), "200", "members", "The maximum number of members in a share group.")
+                    "group.share.max.size",
+                    integer(1, 1000),
+                    "200",
+                    "members",
+                    "The maximum number of members in a share group.")
             .ignored(NOT_YET);
     static final ConfigKey<Integer> SHARE_DELIVERY_COUNT_LIMIT = key(
                     "group.share.delivery.count.limit",
@@ -97,7 +101,8 @@ final class OtherGroupKeys {
                     integer(0, Integer.MAX_VALUE),
                     "3000",
                     "ms",
-                    "The time that the coordinator waits for more members before the first rebalance of a streams" + " group.")
+                    "The time that the coordinator waits for more members before the first rebalance of a streams"
+                            + " group.")
             .ignored(NOT_YET);
 
     private OtherGroupKeys() {}

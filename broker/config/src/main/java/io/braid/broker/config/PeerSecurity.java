@@ -46,7 +46,9 @@ final class PeerSecurity {
             problems.add(new ConfigProblem(
                     key,
                     names,
-                    "requires TLS or SASL between nodes, but " + peers.name() + " has neither; set cluster.tls.key.file, cluster.tls.certificate.file and" + " cluster.tls.authority.file"));
+                    "requires TLS or SASL between nodes, but " + peers.name()
+                            + " has neither; set cluster.tls.key.file, cluster.tls.certificate.file and"
+                            + " cluster.tls.authority.file"));
         }
     }
 }

@@ -15,15 +15,22 @@ public final class QuorumKeys {
             listOf("a list of id@host:port or id@host:port:raft-port", true, QuorumVoter::parse),
             "",
             "",
-            "The controllers of the cluster. Each entry has the node id, the address of its" + " controller.listener, and optionally the port of its raft.listener, which defaults to the" + " controller port plus one. If not set, this node is the only controller.");
-    public static final ConfigKey<String> METADATA_LOG_DIR =
-            key("metadata.log.dir", text(), "", "", "The directory of the metadata log. If not set, the first directory in log.dirs is used.");
+            "The controllers of the cluster. Each entry has the node id, the address of its"
+                    + " controller.listener, and optionally the port of its raft.listener, which defaults to the"
+                    + " controller port plus one. If not set, this node is the only controller.");
+    public static final ConfigKey<String> METADATA_LOG_DIR = key(
+            "metadata.log.dir",
+            text(),
+            "",
+            "",
+            "The directory of the metadata log. If not set, the first directory in log.dirs is used.");
     public static final ConfigKey<Integer> ELECTION_TIMEOUT_MS = key(
             "controller.quorum.election.timeout.ms",
             integer(50, 600_000),
             "1500",
             "ms",
-            "The minimum time without a message from the active controller before an election starts. The" + " maximum is twice this value.");
+            "The minimum time without a message from the active controller before an election starts. The"
+                    + " maximum is twice this value.");
     public static final ConfigKey<Integer> REQUEST_TIMEOUT_MS = key(
             "controller.quorum.request.timeout.ms",
             integer(100, 600_000),
@@ -41,19 +48,22 @@ public final class QuorumKeys {
             integer(100, 600_000),
             "3000",
             "ms",
-            "The time without a heartbeat after which a broker is fenced and leadership of its shards" + " moves to other brokers.");
+            "The time without a heartbeat after which a broker is fenced and leadership of its shards"
+                    + " moves to other brokers.");
     public static final ConfigKey<Integer> SHARDS_PER_POOL = key(
             "shards.per.pool",
             integer(0, 10_000),
             "0",
             "shards",
-            "The number of shards in a pool, which is fixed when the pool's first topic is created. The" + " value 0 means 16 with one broker and 60 with several brokers.");
+            "The number of shards in a pool, which is fixed when the pool's first topic is created. The"
+                    + " value 0 means 16 with one broker and 60 with several brokers.");
     public static final ConfigKey<Integer> MIN_BROKERS_FOR_POOL = key(
             "min.brokers.for.pool",
             integer(1, 10_000),
             "1",
             "brokers",
-            "The number of running brokers required to create a pool with more than one replica. Until" + " then, requests to create a topic in that pool are rejected.");
+            "The number of running brokers required to create a pool with more than one replica. Until"
+                    + " then, requests to create a topic in that pool are rejected.");
     public static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE = key(
             "auto.leader.rebalance.enable",
             bool(),
@@ -71,7 +81,8 @@ public final class QuorumKeys {
             text(),
             "",
             "",
-            "The file with this controller's private key, in unencrypted PKCS #8 PEM format. If this key" + " and the next two are set, raft.listener uses mutual TLS.");
+            "The file with this controller's private key, in unencrypted PKCS #8 PEM format. If this key"
+                    + " and the next two are set, raft.listener uses mutual TLS.");
     public static final ConfigKey<String> RAFT_TLS_CERTIFICATE =
             key("raft.tls.certificate.file", text(), "", "", "The PEM file with this controller's certificate chain.");
     public static final ConfigKey<String> RAFT_TLS_AUTHORITY = key(
@@ -79,7 +90,8 @@ public final class QuorumKeys {
             text(),
             "",
             "",
-            "The PEM file with the CA certificates that sign the controllers' certificates. Anyone with a" + " certificate from these CAs can write metadata, so use a dedicated CA.");
+            "The PEM file with the CA certificates that sign the controllers' certificates. Anyone with a"
+                    + " certificate from these CAs can write metadata, so use a dedicated CA.");
 
     private QuorumKeys() {}
 }

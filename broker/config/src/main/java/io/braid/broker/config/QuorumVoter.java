@@ -40,11 +40,12 @@ public record QuorumVoter(int id, String host, int controllerPort, int raftPort)
             throw HostPort.outOfRange("0", 1);
         }
         if (raftPort > 65535) {
-            throw new RefusedValueException(
-                    "the default Raft port, " + controller.port() + " + 1, is out of range; specify one, as in " + text + ":9094");
+            throw new RefusedValueException("the default Raft port, " + controller.port()
+                    + " + 1, is out of range; specify one, as in " + text + ":9094");
         }
         if (controller.isWildcard()) {
-            throw new RefusedValueException("nodes cannot connect to the wildcard address " + controller + "; specify a host");
+            throw new RefusedValueException(
+                    "nodes cannot connect to the wildcard address " + controller + "; specify a host");
         }
         return new QuorumVoter(id, controller.host(), controller.port(), raftPort);
     }

@@ -15,32 +15,37 @@ public final class ReplicationKeys {
             atMost(64 << 20, 64 << 10),
             "4194304",
             "bytes",
-            "The maximum size of the entries in one response to a follower, across all shards. A follower" + " has two or three requests in flight to each leader.");
+            "The maximum size of the entries in one response to a follower, across all shards. A follower"
+                    + " has two or three requests in flight to each leader.");
     public static final ConfigKey<Integer> FETCH_WAIT_MAX_MS = key(
             "replica.fetch.wait.max.ms",
             integer(10, 60_000),
             "1000",
             "ms",
-            "The maximum time that a leader holds a follower's fetch request while there is no new data." + " The follower reconnects if the connection is silent for two seconds longer than this.");
+            "The maximum time that a leader holds a follower's fetch request while there is no new data."
+                    + " The follower reconnects if the connection is silent for two seconds longer than this.");
     public static final ConfigKey<Long> LAG_TIME_MAX_MS = key(
             "replica.lag.time.max.ms",
             whole(100, Long.MAX_VALUE),
             "10000",
             "ms",
-            "The time for which a follower may lag before it is removed from the ISR. A follower whose" + " process has stopped is removed after broker.session.timeout.ms.");
+            "The time for which a follower may lag before it is removed from the ISR. A follower whose"
+                    + " process has stopped is removed after broker.session.timeout.ms.");
     public static final ConfigKey<Long> CATCH_UP_BYTES_PER_SECOND = key(
                     "replica.catch.up.bytes.per.second",
                     whole(LEAST_BYTES_PER_SECOND, Long.MAX_VALUE),
                     Long.toString(Long.MAX_VALUE),
                     "bytes/s",
-                    "The maximum rate at which this node replicates shards for which it is not in the ISR, across" + " all leaders.")
+                    "The maximum rate at which this node replicates shards for which it is not in the ISR, across"
+                            + " all leaders.")
             .atRunTime();
     public static final ConfigKey<Integer> MOVE_MAX_CONCURRENT = key(
                     "replica.move.max.concurrent",
                     integer(1, 1_000_000),
                     "4",
                     "",
-                    "The maximum number of shards that this node copies concurrently when shards are moved to it." + " Further moves are queued.")
+                    "The maximum number of shards that this node copies concurrently when shards are moved to it."
+                            + " Further moves are queued.")
             .atRunTime();
 
     public static final ConfigKey<Long> FOLLOWER_THROTTLED_RATE = key(
@@ -48,7 +53,8 @@ public final class ReplicationKeys {
                     whole(0, Long.MAX_VALUE),
                     Long.toString(Long.MAX_VALUE),
                     "bytes/s",
-                    "The same limit as replica.catch.up.bytes.per.second, under the name that Kafka's" + " reassignment tools set. The lower of the two values applies, with a minimum of 65536.")
+                    "The same limit as replica.catch.up.bytes.per.second, under the name that Kafka's"
+                            + " reassignment tools set. The lower of the two values applies, with a minimum of 65536.")
             .atRunTime();
 
     private ReplicationKeys() {}

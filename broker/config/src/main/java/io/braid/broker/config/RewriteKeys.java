@@ -12,33 +12,38 @@ public final class RewriteKeys {
                     integer(0, 256),
                     "1",
                     "logs",
-                    "The number of shard logs per directory that are rewritten concurrently. The value 0 disables" + " rewriting, so space is freed only by deleting entire segments.")
+                    "The number of shard logs per directory that are rewritten concurrently. The value 0 disables"
+                            + " rewriting, so space is freed only by deleting entire segments.")
             .atRunTime();
     public static final ConfigKey<Long> BYTES_PER_SECOND = key(
                     "log.rewrite.bytes.per.second",
                     whole(1 << 20, Long.MAX_VALUE),
                     "50331648",
                     "bytes",
-                    "The maximum number of bytes per second that rewriting reads from one log directory. Reads by" + " compaction use up to half of this budget. The limit does not apply while the disk is full.")
+                    "The maximum number of bytes per second that rewriting reads from one log directory. Reads by"
+                            + " compaction use up to half of this budget. The limit does not apply while the disk is full.")
             .atRunTime();
     public static final ConfigKey<Double> MIN_DEAD_RATIO = key(
             "log.rewrite.min.dead.ratio",
             decimal(0.01, 1),
             "0.5",
             "",
-            "The minimum fraction of a segment that a rewrite must free. A lower value uses less disk" + " space but causes more writes.");
+            "The minimum fraction of a segment that a rewrite must free. A lower value uses less disk"
+                    + " space but causes more writes.");
     public static final ConfigKey<Long> MAX_DEAD_AGE_MS = key(
             "log.rewrite.max.dead.age.ms",
             whole(1, Long.MAX_VALUE),
             "604800000",
             "ms",
-            "The age of deleted data at which a segment is rewritten, regardless of how little space the" + " rewrite frees.");
+            "The age of deleted data at which a segment is rewritten, regardless of how little space the"
+                    + " rewrite frees.");
     public static final ConfigKey<Long> SORT_AFTER_MS = key(
             "log.rewrite.sort.after.ms",
             whole(1, Long.MAX_VALUE),
             "86400000",
             "ms",
-            "The age at which a segment with interleaved partitions is sorted by partition, so that it" + " can be read sequentially.");
+            "The age at which a segment with interleaved partitions is sorted by partition, so that it"
+                    + " can be read sequentially.");
     public static final ConfigKey<Integer> MERGE_SEGMENTS = key(
             "log.rewrite.merge.segments",
             integer(2, 1000),

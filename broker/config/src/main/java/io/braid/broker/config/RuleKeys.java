@@ -10,7 +10,8 @@ public final class RuleKeys {
                     TopicDefaultKeys.AUTO_CREATE_TOPICS.type(),
                     "",
                     "",
-                    "Whether a request for a topic that does not exist creates it, if the client allows automatic" + " creation.")
+                    "Whether a request for a topic that does not exist creates it, if the client allows automatic"
+                            + " creation.")
             .defaultFrom(TopicDefaultKeys.AUTO_CREATE_TOPICS);
 
     public static final ConfigKey<Integer> PARTITIONS = key(
@@ -39,7 +40,8 @@ public final class RuleKeys {
     static final ConfigTable OWN = ConfigTable.builder("rule")
             .section(
                     "Topic creation and deletion",
-                    "A rule accepts these keys and all topic keys. Its name is a prefix followed by an asterisk," + " such as `devices.*`.",
+                    "A rule accepts these keys and all topic keys. Its name is a prefix followed by an asterisk,"
+                            + " such as `devices.*`.",
                     AUTO_CREATE,
                     PARTITIONS,
                     REPLICAS,

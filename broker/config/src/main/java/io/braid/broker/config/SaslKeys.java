@@ -31,13 +31,18 @@ public final class SaslKeys {
             text(),
             "",
             "",
-            "A file of users that are created if the cluster has no users yet. Each line defines one" + " user, such as admin=SCRAM-SHA-256=[password=...]. The command bin/braid secure generates" + " this file.");
+            "A file of users that are created if the cluster has no users yet. Each line defines one"
+                    + " user, such as admin=SCRAM-SHA-256=[password=...]. The command bin/braid secure generates"
+                    + " this file.");
     public static final ConfigKey<String> JAAS = key(
             "sasl.jaas.config",
             secret(),
             "",
             "",
-            "The JAAS login module of a mechanism. For PLAIN, each user_NAME=\"PASSWORD\" option defines" + " a user in addition to the cluster's users. For GSSAPI, it specifies the node's keytab. Set" + " it only as listener.name.NAME.plain.sasl.jaas.config or" + " listener.name.NAME.gssapi.sasl.jaas.config.");
+            "The JAAS login module of a mechanism. For PLAIN, each user_NAME=\"PASSWORD\" option defines"
+                    + " a user in addition to the cluster's users. For GSSAPI, it specifies the node's keytab. Set"
+                    + " it only as listener.name.NAME.plain.sasl.jaas.config or"
+                    + " listener.name.NAME.gssapi.sasl.jaas.config.");
     public static final ConfigKey<Integer> MAX_RECEIVE_SIZE = key(
             "sasl.server.max.receive.size",
             integer(1024, 1 << 20),
@@ -49,13 +54,15 @@ public final class SaslKeys {
             whole(0, Long.MAX_VALUE),
             "0",
             "ms",
-            "The time after which a client must re-authenticate on its connection. With the value 0, a" + " client must re-authenticate only when its token expires.");
+            "The time after which a client must re-authenticate on its connection. With the value 0, a"
+                    + " client must re-authenticate only when its token expires.");
     public static final ConfigKey<Integer> FAILURE_DELAY_MS = key(
             "connection.failed.authentication.delay.ms",
             integer(0, 10_000),
             "100",
             "ms",
-            "The delay before the response to the first failed authentication of a user from an address." + " The delay doubles with each further failure, up to 5 seconds.");
+            "The delay before the response to the first failed authentication of a user from an address."
+                    + " The delay doubles with each further failure, up to 5 seconds.");
     public static final ConfigKey<String> JWKS_URL = key(
             "sasl.oauthbearer.jwks.endpoint.url",
             text(),
@@ -68,10 +75,10 @@ public final class SaslKeys {
             "",
             "",
             "The accepted audiences. The aud claim of a token must contain one of them.");
-    public static final ConfigKey<String> ISSUER =
-            key("sasl.oauthbearer.expected.issuer", text(), "", "", "The issuer that the iss claim of a token must match.");
-    public static final ConfigKey<String> SUBJECT_CLAIM = key(
-            "sasl.oauthbearer.sub.claim.name", text(), "sub", "", "The token claim that provides the user name.");
+    public static final ConfigKey<String> ISSUER = key(
+            "sasl.oauthbearer.expected.issuer", text(), "", "", "The issuer that the iss claim of a token must match.");
+    public static final ConfigKey<String> SUBJECT_CLAIM =
+            key("sasl.oauthbearer.sub.claim.name", text(), "sub", "", "The token claim that provides the user name.");
     public static final ConfigKey<String> SCOPE_CLAIM =
             key("sasl.oauthbearer.scope.claim.name", text(), "scope", "", "The token claim that provides the scope.");
     public static final ConfigKey<Integer> CLOCK_SKEW_SECONDS = key(
@@ -104,27 +111,34 @@ public final class SaslKeys {
             text(),
             "",
             "",
-            "The first component of the node's Kerberos principal, such as kafka for kafka/host@REALM." + " Clients must use the same service name.");
+            "The first component of the node's Kerberos principal, such as kafka for kafka/host@REALM."
+                    + " Clients must use the same service name.");
     public static final ConfigKey<List<String>> KERBEROS_USERS = key(
             "sasl.kerberos.principal.to.local.rules",
             ConfigType.setOf("a list", text -> text),
             "DEFAULT",
             "",
-            "The rules that map Kerberos principals to user names, like auth_to_local in krb5.conf." + " DEFAULT maps alice@REALM to alice if REALM is the machine's default realm.");
+            "The rules that map Kerberos principals to user names, like auth_to_local in krb5.conf."
+                    + " DEFAULT maps alice@REALM to alice if REALM is the machine's default realm.");
     public static final ConfigKey<String> KINIT = key(
             "sasl.kerberos.kinit.cmd",
             text(),
             "/usr/bin/kinit",
             "",
-            "The command that renews the node's ticket if the ticket comes from a ticket cache rather" + " than a keytab.");
+            "The command that renews the node's ticket if the ticket comes from a ticket cache rather"
+                    + " than a keytab.");
     public static final ConfigKey<Double> KERBEROS_RENEW_FACTOR = key(
             "sasl.kerberos.ticket.renew.window.factor",
             decimal(0, 1),
             "0.8",
             "",
             "The fraction of its lifetime after which the node's ticket is renewed.");
-    public static final ConfigKey<Double> KERBEROS_RENEW_JITTER =
-            key("sasl.kerberos.ticket.renew.jitter", decimal(0, 1), "0.05", "", "The random jitter that is added to the ticket renewal time.");
+    public static final ConfigKey<Double> KERBEROS_RENEW_JITTER = key(
+            "sasl.kerberos.ticket.renew.jitter",
+            decimal(0, 1),
+            "0.05",
+            "",
+            "The random jitter that is added to the ticket renewal time.");
     public static final ConfigKey<Long> KERBEROS_MIN_RENEW_MS = key(
             "sasl.kerberos.min.time.before.relogin",
             whole(0, Long.MAX_VALUE),
@@ -132,7 +146,8 @@ public final class SaslKeys {
             "ms",
             "The minimum time between two ticket renewals.");
 
-    private static final String OF_CLIENTS = "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";
+    private static final String OF_CLIENTS =
+            "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";
 
     /** Keys that are accepted but have no effect. */
     static final List<ConfigKey<?>> UNUSED = unused();
@@ -191,7 +206,8 @@ public final class SaslKeys {
                         "",
                         "",
                         "")
-                .ignored("Tokens are always validated by Kafka's OAuthBearerValidatorCallbackHandler, and passwords by" + " Braid's own handlers."));
+                .ignored("Tokens are always validated by Kafka's OAuthBearerValidatorCallbackHandler, and passwords by"
+                        + " Braid's own handlers."));
         return List.copyOf(keys);
     }
 }

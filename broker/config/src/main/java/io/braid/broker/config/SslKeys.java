@@ -24,15 +24,20 @@ public final class SslKeys {
             text(),
             "",
             "",
-            "The key store file with the private key and the certificate chain that the node presents to" + " clients.");
+            "The key store file with the private key and the certificate chain that the node presents to"
+                    + " clients.");
     public static final ConfigKey<String> KEYSTORE_TYPE = key(
             "ssl.keystore.type",
             STORE,
             "JKS",
             "",
             "The format of the key store. A PEM file contains the private key and its certificate chain.");
-    public static final ConfigKey<String> KEYSTORE_PASSWORD =
-            key("ssl.keystore.password", secret(), "", "", "The password of the key store file. PEM files have no store password.");
+    public static final ConfigKey<String> KEYSTORE_PASSWORD = key(
+            "ssl.keystore.password",
+            secret(),
+            "",
+            "",
+            "The password of the key store file. PEM files have no store password.");
     public static final ConfigKey<String> KEY_PASSWORD = key(
             "ssl.key.password",
             secret(),
@@ -44,15 +49,21 @@ public final class SslKeys {
             secret(),
             "",
             "",
-            "The private key in PEM format, as an alternative to ssl.keystore.location. It requires" + " ssl.keystore.type=PEM.");
-    public static final ConfigKey<String> KEYSTORE_CHAIN =
-            key("ssl.keystore.certificate.chain", secret(), "", "", "The certificate chain for ssl.keystore.key, in PEM format.");
+            "The private key in PEM format, as an alternative to ssl.keystore.location. It requires"
+                    + " ssl.keystore.type=PEM.");
+    public static final ConfigKey<String> KEYSTORE_CHAIN = key(
+            "ssl.keystore.certificate.chain",
+            secret(),
+            "",
+            "",
+            "The certificate chain for ssl.keystore.key, in PEM format.");
     public static final ConfigKey<String> TRUSTSTORE_LOCATION = key(
             "ssl.truststore.location",
             text(),
             "",
             "",
-            "The trust store file with the CA certificates that sign client certificates. If not set, the" + " JVM's trusted certificates are used.");
+            "The trust store file with the CA certificates that sign client certificates. If not set, the"
+                    + " JVM's trusted certificates are used.");
     public static final ConfigKey<String> TRUSTSTORE_TYPE =
             key("ssl.truststore.type", STORE, "JKS", "", "The format of the trust store.");
     public static final ConfigKey<String> TRUSTSTORE_PASSWORD = key(
@@ -66,13 +77,15 @@ public final class SslKeys {
             secret(),
             "",
             "",
-            "The trusted certificates in PEM format, as an alternative to ssl.truststore.location. They" + " require ssl.truststore.type=PEM.");
+            "The trusted certificates in PEM format, as an alternative to ssl.truststore.location. They"
+                    + " require ssl.truststore.type=PEM.");
     public static final ConfigKey<String> CLIENT_AUTH = key(
             "ssl.client.auth",
             oneOf("none", "requested", "required"),
             "none",
             "",
-            "Controls whether clients present a certificate. On a listener without SASL, the certificate" + " determines the client's principal.");
+            "Controls whether clients present a certificate. On a listener without SASL, the certificate"
+                    + " determines the client's principal.");
     public static final ConfigKey<SslPrincipalMapper> PRINCIPAL_RULES = key(
             "ssl.principal.mapping.rules",
             ConfigType.of(
@@ -81,7 +94,8 @@ public final class SslKeys {
                     SslPrincipalMapper::fromRules),
             "DEFAULT",
             "",
-            "The rules that map the distinguished name in a client certificate to a user name. The first" + " matching rule applies. DEFAULT uses the full name, such as CN=alice,O=example.");
+            "The rules that map the distinguished name in a client certificate to a user name. The first"
+                    + " matching rule applies. DEFAULT uses the full name, such as CN=alice,O=example.");
     public static final ConfigKey<List<String>> PROTOCOLS = key(
             "ssl.enabled.protocols",
             ConfigType.listOf("a list of TLSv1.3, TLSv1.2 and older versions", false, text -> {
@@ -102,15 +116,23 @@ public final class SslKeys {
             text(),
             "",
             "",
-            "The TLS implementation: BoringSSL, or a JVM provider such as SunJSSE. If not set, it is" + " [chosen based on the other settings](../guides/security.md#tls-for-clients).");
+            "The TLS implementation: BoringSSL, or a JVM provider such as SunJSSE. If not set, it is"
+                    + " [chosen based on the other settings](../guides/security.md#tls-for-clients).");
     public static final ConfigKey<String> KEYMANAGER_ALGORITHM = key(
-            "ssl.keymanager.algorithm", text(), "SunX509", "", "The algorithm with which the JVM selects a key from the key store.");
-    public static final ConfigKey<String> TRUSTMANAGER_ALGORITHM =
-            key("ssl.trustmanager.algorithm", text(), "PKIX", "", "The algorithm with which the JVM validates certificates.");
+            "ssl.keymanager.algorithm",
+            text(),
+            "SunX509",
+            "",
+            "The algorithm with which the JVM selects a key from the key store.");
+    public static final ConfigKey<String> TRUSTMANAGER_ALGORITHM = key(
+            "ssl.trustmanager.algorithm",
+            text(),
+            "PKIX",
+            "",
+            "The algorithm with which the JVM validates certificates.");
 
     private static final String OF_CLIENTS = "This key applies to the client side of a connection.";
-    private static final String RENEWED =
-            "A changed file is reloaded regardless of the names in the new certificate.";
+    private static final String RENEWED = "A changed file is reloaded regardless of the names in the new certificate.";
 
     /** Keys that are accepted but have no effect. */
     static final List<ConfigKey<?>> UNUSED = List.of(

@@ -15,19 +15,24 @@ public final class TlsKeys {
             text(),
             "",
             "",
-            "The file with this node's private key, in unencrypted PKCS #8 PEM format. If this key and" + " the next two are set, controller.listener and inter.broker.listener use mutual TLS, and so" + " do this node's connections to other nodes. Set it on all nodes of a cluster or on none.");
+            "The file with this node's private key, in unencrypted PKCS #8 PEM format. If this key and"
+                    + " the next two are set, controller.listener and inter.broker.listener use mutual TLS, and so"
+                    + " do this node's connections to other nodes. Set it on all nodes of a cluster or on none.");
     public static final ConfigKey<String> CERTIFICATE = key(
             "cluster.tls.certificate.file",
             text(),
             "",
             "",
-            "The PEM file with this node's certificate chain. The certificate must include the host names" + " that other nodes use to reach this node.");
+            "The PEM file with this node's certificate chain. The certificate must include the host names"
+                    + " that other nodes use to reach this node.");
     public static final ConfigKey<String> AUTHORITY = key(
             "cluster.tls.authority.file",
             text(),
             "",
             "",
-            "The PEM file with the CA certificates that sign the nodes' certificates. Anyone with a" + " certificate from these CAs can change metadata and can read and acknowledge every record," + " so use a dedicated CA.");
+            "The PEM file with the CA certificates that sign the nodes' certificates. Anyone with a"
+                    + " certificate from these CAs can change metadata and can read and acknowledge every record,"
+                    + " so use a dedicated CA.");
 
     private TlsKeys() {}
 

@@ -14,7 +14,9 @@ import java.util.List;
 /** The node keys for topic limits and for the defaults of {@link TopicKeys}. */
 public final class TopicDefaultKeys {
     static final String LARGEST_BATCH =
-            "The maximum size of a record batch that a producer can send, after compression. Regardless" + " of this value, a batch cannot exceed " + EntryBatch.MAX_BATCH_BYTES + " bytes and must fit in a request (`socket.request.max.bytes`).";
+            "The maximum size of a record batch that a producer can send, after compression. Regardless"
+                    + " of this value, a batch cannot exceed " + EntryBatch.MAX_BATCH_BYTES
+                    + " bytes and must fit in a request (`socket.request.max.bytes`).";
 
     private static final String FOREVER = "9223372036854775807";
 
@@ -23,19 +25,23 @@ public final class TopicDefaultKeys {
             integer(1, 1_000_000),
             "1",
             "partitions",
-            "The number of partitions for a topic that is created without a partition count. If a broker" + " does not set this key, the value on the active controller applies.");
+            "The number of partitions for a topic that is created without a partition count. If a broker"
+                    + " does not set this key, the value on the active controller applies.");
     public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = key(
             "default.replication.factor",
             integer(1, Short.MAX_VALUE),
             "3",
             "replicas",
-            "The replication factor for a topic that is created without one. If this key is set neither" + " on this node nor on the active controller, topics get one replica per broker, up to 3, and" + " existing topics gain replicas as brokers join.");
+            "The replication factor for a topic that is created without one. If this key is set neither"
+                    + " on this node nor on the active controller, topics get one replica per broker, up to 3, and"
+                    + " existing topics gain replicas as brokers join.");
     public static final ConfigKey<Boolean> AUTO_CREATE_TOPICS = key(
             "auto.create.topics.enable",
             bool(),
             "true",
             "",
-            "Whether a request for a topic that does not exist creates it, if the client allows automatic" + " creation.");
+            "Whether a request for a topic that does not exist creates it, if the client allows automatic"
+                    + " creation.");
     public static final ConfigKey<Boolean> DELETE_TOPIC_ENABLE =
             key("delete.topic.enable", bool(), "true", "", "Whether topics can be deleted.");
     public static final ConfigKey<Integer> MAX_TOPIC_PARTITIONS = key(
@@ -69,14 +75,16 @@ public final class TopicDefaultKeys {
                     whole(-1, Long.MAX_VALUE),
                     "604800000",
                     "ms",
-                    "The default retention.ms for topics: the age after which records are deleted. The value -1" + " means no time limit.")
+                    "The default retention.ms for topics: the age after which records are deleted. The value -1"
+                            + " means no time limit.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_BYTES = key(
                     "log.retention.bytes",
                     whole(Long.MIN_VALUE, Long.MAX_VALUE),
                     "-1",
                     "bytes",
-                    "The default retention.bytes for topics: the partition size above which the oldest records" + " are deleted. A negative value means no size limit.")
+                    "The default retention.bytes for topics: the partition size above which the oldest records"
+                            + " are deleted. A negative value means no size limit.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_DELETE_RETENTION_MS = key(
                     "log.cleaner.delete.retention.ms",
@@ -125,7 +133,8 @@ public final class TopicDefaultKeys {
                     whole(0, Long.MAX_VALUE),
                     "3600000",
                     "ms",
-                    "The default message.timestamp.after.max.ms for topics. A timestamp far in the future would" + " prevent its segment from being deleted.")
+                    "The default message.timestamp.after.max.ms for topics. A timestamp far in the future would"
+                            + " prevent its segment from being deleted.")
             .atRunTime();
     public static final ConfigKey<String> COMPRESSION_TYPE = key(
                     "compression.type",
@@ -138,11 +147,14 @@ public final class TopicDefaultKeys {
     // ---- accepted without effect, like the topic keys that inherit from them
     static final String PASSED_THROUGH =
             "Batches that are recompressed because of compression.type use the codec's default level.";
-    static final String SHARED_LOG = "Topics have no dedicated files. Their records are stored in the logs of their shards.";
+    static final String SHARED_LOG =
+            "Topics have no dedicated files. Their records are stored in the logs of their shards.";
     static final String NODE_FLUSH = "Flushing is configured per node with the key `flush`.";
     static final String NO_TIERS = "Remote storage is not supported.";
     static final String OF_THE_POOL =
-            "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter" + " --unclean-election to change that setting, or braid shards elect --unclean for a single" + " election.";
+            "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter"
+                    + " --unclean-election to change that setting, or braid shards elect --unclean for a single"
+                    + " election.";
 
     static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = unused(
             "unclean.leader.election.enable",
@@ -164,8 +176,8 @@ public final class TopicDefaultKeys {
             PASSED_THROUGH);
     static final ConfigKey<Integer> COMPRESSION_LZ4_LEVEL =
             unused("compression.lz4.level", integer(1, 17), "9", "", "The compression level for lz4.", PASSED_THROUGH);
-    static final ConfigKey<Integer> COMPRESSION_ZSTD_LEVEL =
-            unused("compression.zstd.level", integer(-131072, 22), "3", "", "The compression level for zstd.", PASSED_THROUGH);
+    static final ConfigKey<Integer> COMPRESSION_ZSTD_LEVEL = unused(
+            "compression.zstd.level", integer(-131072, 22), "3", "", "The compression level for zstd.", PASSED_THROUGH);
     static final ConfigKey<Integer> LOG_INDEX_SIZE_MAX_BYTES = unused(
             "log.index.size.max.bytes",
             integer(4, Integer.MAX_VALUE),
@@ -209,7 +221,12 @@ public final class TopicDefaultKeys {
             "The age at which the local copy of a segment is deleted.",
             NO_TIERS);
     static final ConfigKey<Long> LOG_LOCAL_RETENTION_BYTES = unused(
-            "log.local.retention.bytes", whole(-2, Long.MAX_VALUE), "-2", "bytes", "The maximum size of the local segments.", NO_TIERS);
+            "log.local.retention.bytes",
+            whole(-2, Long.MAX_VALUE),
+            "-2",
+            "bytes",
+            "The maximum size of the local segments.",
+            NO_TIERS);
 
     private TopicDefaultKeys() {}
 

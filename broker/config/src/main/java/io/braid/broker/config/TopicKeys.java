@@ -31,21 +31,25 @@ public final class TopicKeys {
                     TopicDefaultKeys.LOG_CLEANUP_POLICY.type(),
                     "",
                     "",
-                    "The retention policy of the topic. With `delete`, old records are deleted by age and size." + " With `compact`, the latest record for each key is retained. An empty list retains all" + " records.")
+                    "The retention policy of the topic. With `delete`, old records are deleted by age and size."
+                            + " With `compact`, the latest record for each key is retained. An empty list retains all"
+                            + " records.")
             .defaultFrom(TopicDefaultKeys.LOG_CLEANUP_POLICY);
     public static final ConfigKey<Long> RETENTION_MS = key(
                     "retention.ms",
                     whole(-1, Long.MAX_VALUE),
                     "",
                     "ms",
-                    "The minimum age at which records are deleted. The value -1 means no time limit. See also" + " segment.ms.")
+                    "The minimum age at which records are deleted. The value -1 means no time limit. See also"
+                            + " segment.ms.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_MS);
     public static final ConfigKey<Long> RETENTION_BYTES = key(
                     "retention.bytes",
                     whole(Long.MIN_VALUE, Long.MAX_VALUE),
                     "",
                     "bytes",
-                    "The partition size above which the oldest records are deleted. A negative value means no" + " size limit. See also segment.bytes.")
+                    "The partition size above which the oldest records are deleted. A negative value means no"
+                            + " size limit. See also segment.bytes.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_BYTES);
     public static final ConfigKey<Long> DELETE_RETENTION_MS = key(
                     "delete.retention.ms",
@@ -85,7 +89,8 @@ public final class TopicKeys {
             integer(0, Integer.MAX_VALUE),
             "2147483647",
             "bytes",
-            "The maximum size of a record in a compressed batch, after decompression. A producer that" + " exceeds it receives INVALID_RECORD.");
+            "The maximum size of a record in a compressed batch, after decompression. A producer that"
+                    + " exceeds it receives INVALID_RECORD.");
     public static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = key(
                     "min.insync.replicas",
                     integer(1, Short.MAX_VALUE),
@@ -98,14 +103,16 @@ public final class TopicKeys {
                     oneOf("producer", "uncompressed", "gzip", "lz4", "snappy", "zstd"),
                     "",
                     "",
-                    "The compression codec of stored batches. With `producer`, each batch is stored as it was" + " sent. With any other value, batches that use a different codec are recompressed.")
+                    "The compression codec of stored batches. With `producer`, each batch is stored as it was"
+                            + " sent. With any other value, batches that use a different codec are recompressed.")
             .defaultFrom(TopicDefaultKeys.COMPRESSION_TYPE);
     public static final ConfigKey<String> TIMESTAMP_TYPE = key(
                     "message.timestamp.type",
                     oneOf("CreateTime", "LogAppendTime"),
                     "",
                     "",
-                    "The source of record timestamps. CreateTime keeps the producer's timestamps, and" + " LogAppendTime uses the broker's clock.")
+                    "The source of record timestamps. CreateTime keeps the producer's timestamps, and"
+                            + " LogAppendTime uses the broker's clock.")
             .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_TYPE);
     public static final ConfigKey<Long> TIMESTAMP_BEFORE_MAX_MS = key(
                     "message.timestamp.before.max.ms",
@@ -128,7 +135,9 @@ public final class TopicKeys {
                     whole(1, Long.MAX_VALUE),
                     "",
                     "ms",
-                    "Retention keeps expired records that are up to this much older than the first retained" + " record, as a Kafka segment would. For a compacted topic, this is also the age at which the" + " shard's segment is sealed.")
+                    "Retention keeps expired records that are up to this much older than the first retained"
+                            + " record, as a Kafka segment would. For a compacted topic, this is also the age at which the"
+                            + " shard's segment is sealed.")
             .defaultFrom(NodeKeys.LOG_ROLL_MS);
     public static final ConfigKey<Integer> SEGMENT_BYTES = key(
                     "segment.bytes",
@@ -158,13 +167,15 @@ public final class TopicKeys {
             }),
             "",
             "",
-            "Makes the topic a view of all topics whose names start with this prefix. An empty value" + " matches all topics. This key can be set only when the topic is created.");
+            "Makes the topic a view of all topics whose names start with this prefix. An empty value"
+                    + " matches all topics. This key can be set only when the topic is created.");
     static final ConfigKey<String> VIEW_RECORDS = key(
             ViewRecords.KEY,
             oneOf(ViewRecords.WITH_SOURCE.value(), ViewRecords.AS_STORED.value()),
             ViewRecords.WITH_SOURCE.value(),
             "",
-            "The record format of a view. With `with-source`, each record has headers that identify its" + " source. With `as-stored`, batches are returned as they were sent.");
+            "The record format of a view. With `with-source`, each record has headers that identify its"
+                    + " source. With `as-stored`, batches are returned as they were sent.");
 
     /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
     static final Set<ConfigKey<?>> OF_VIEWS = Set.of(VIEW_OF, VIEW_RECORDS);
@@ -200,24 +211,54 @@ public final class TopicKeys {
                     like("compression.gzip.level", TopicDefaultKeys.COMPRESSION_GZIP_LEVEL),
                     like("compression.lz4.level", TopicDefaultKeys.COMPRESSION_LZ4_LEVEL),
                     like("compression.zstd.level", TopicDefaultKeys.COMPRESSION_ZSTD_LEVEL),
-                    key("segment.jitter.ms", whole(0, Long.MAX_VALUE), "0", "ms", "The random jitter that is applied to segment.ms.")
+                    key(
+                                    "segment.jitter.ms",
+                                    whole(0, Long.MAX_VALUE),
+                                    "0",
+                                    "ms",
+                                    "The random jitter that is applied to segment.ms.")
                             .ignored(TopicDefaultKeys.SHARED_LOG),
                     like("segment.index.bytes", TopicDefaultKeys.LOG_INDEX_SIZE_MAX_BYTES),
                     like("index.interval.bytes", TopicDefaultKeys.LOG_INDEX_INTERVAL_BYTES),
                     like("file.delete.delay.ms", TopicDefaultKeys.LOG_SEGMENT_DELETE_DELAY_MS),
                     like("preallocate", TopicDefaultKeys.LOG_PREALLOCATE),
                     like("flush.messages", TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES),
-                    key("flush.ms", whole(0, Long.MAX_VALUE), "9223372036854775807", "ms", "The time between two fsyncs.")
+                    key(
+                                    "flush.ms",
+                                    whole(0, Long.MAX_VALUE),
+                                    "9223372036854775807",
+                                    "ms",
+                                    "The time between two fsyncs.")
                             .ignored(TopicDefaultKeys.NODE_FLUSH),
                     like("local.retention.ms", TopicDefaultKeys.LOG_LOCAL_RETENTION_MS),
                     like("local.retention.bytes", TopicDefaultKeys.LOG_LOCAL_RETENTION_BYTES),
-                    key("remote.log.copy.disable", bool(), "false", "", "Whether copying to remote storage is disabled.")
+                    key(
+                                    "remote.log.copy.disable",
+                                    bool(),
+                                    "false",
+                                    "",
+                                    "Whether copying to remote storage is disabled.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
-                    key("remote.log.delete.on.disable", bool(), "false", "", "Whether remote data is deleted when remote storage is disabled.")
+                    key(
+                                    "remote.log.delete.on.disable",
+                                    bool(),
+                                    "false",
+                                    "",
+                                    "Whether remote data is deleted when remote storage is disabled.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
-                    key("remote.copy.lag.ms", whole(-1, Long.MAX_VALUE), "0", "ms", "The age at which a segment is copied to remote storage.")
+                    key(
+                                    "remote.copy.lag.ms",
+                                    whole(-1, Long.MAX_VALUE),
+                                    "0",
+                                    "ms",
+                                    "The age at which a segment is copied to remote storage.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
-                    key("remote.copy.lag.bytes", whole(-1, Long.MAX_VALUE), "0", "bytes", "The amount of data after which a segment is copied to remote storage.")
+                    key(
+                                    "remote.copy.lag.bytes",
+                                    whole(-1, Long.MAX_VALUE),
+                                    "0",
+                                    "bytes",
+                                    "The amount of data after which a segment is copied to remote storage.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
                     key(
                                     "errors.deadletterqueue.group.enable",
@@ -226,9 +267,19 @@ public final class TopicKeys {
                                     "",
                                     "Whether share groups may write undeliverable records to the topic.")
                             .ignored("Share groups are not supported."),
-                    key("leader.replication.throttled.replicas", THROTTLED_REPLICAS, "", "", "The replicas that are throttled on the leader.")
+                    key(
+                                    "leader.replication.throttled.replicas",
+                                    THROTTLED_REPLICAS,
+                                    "",
+                                    "",
+                                    "The replicas that are throttled on the leader.")
                             .ignored(EVERY_REPLICA),
-                    key("follower.replication.throttled.replicas", THROTTLED_REPLICAS, "", "", "The replicas that are throttled on the follower.")
+                    key(
+                                    "follower.replication.throttled.replicas",
+                                    THROTTLED_REPLICAS,
+                                    "",
+                                    "",
+                                    "The replicas that are throttled on the follower.")
                             .ignored(EVERY_REPLICA))
             .build();
 

@@ -11,7 +11,8 @@ public final class TransactionKeys {
             integer(1, Integer.MAX_VALUE),
             "900000",
             "ms",
-            "The maximum transaction timeout that a producer may request. A transaction that stays open" + " longer than its timeout is aborted.");
+            "The maximum transaction timeout that a producer may request. A transaction that stays open"
+                    + " longer than its timeout is aborted.");
     public static final ConfigKey<Long> ID_EXPIRATION_MS = key(
             "transactional.id.expiration.ms",
             whole(1, Long.MAX_VALUE),
@@ -29,13 +30,15 @@ public final class TransactionKeys {
             integer(1, 10_000),
             "50",
             "partitions",
-            "The number of partitions with which __transaction_state is created. Each transactional id is" + " assigned to one partition.");
+            "The number of partitions with which __transaction_state is created. Each transactional id is"
+                    + " assigned to one partition.");
     public static final ConfigKey<Integer> TOPIC_REPLICATION_FACTOR = key(
             "transaction.state.log.replication.factor",
             integer(-1, Short.MAX_VALUE),
             "-1",
             "replicas",
-            "The replication factor with which __transaction_state is created. The value -1 means one" + " replica per broker, up to 3.");
+            "The replication factor with which __transaction_state is created. The value -1 means one"
+                    + " replica per broker, up to 3.");
 
     private TransactionKeys() {}
 }

@@ -17,9 +17,9 @@ class ConfigTableTest {
             nullValues = "-",
             value = {
                 "node.id                    | 7                         | -",
-                "node.id                    | -1                        | must be a whole number from 0 to 2147483647",
-                "node.id                    | one                       | must be a whole number from 0 to 2147483647",
-                "node.id                    | 99999999999               | must be a whole number from 0 to 2147483647",
+                "node.id                    | -1                        | must be an integer from 0 to 2147483647",
+                "node.id                    | one                       | must be an integer from 0 to 2147483647",
+                "node.id                    | 99999999999               | must be an integer from 0 to 2147483647",
                 "process.roles              | broker                    | -",
                 "process.roles              | ' broker , controller '   | -",
                 "process.roles              | ''                        | must be a list of broker, controller",
@@ -27,15 +27,15 @@ class ConfigTableTest {
                 "process.roles              | broker,king               | must be a list of broker, controller",
                 "listeners                  | PLAINTEXT://127.0.0.1:0   | -",
                 "listeners                  | A://h:1,B://[::1]:2       | -",
-                "listeners                  | 127.0.0.1:9092            | must be a list of NAME://host:port, each name once",
-                "listeners                  | PLAINTEXT://h:99999       | port 99999 is not from 0 to 65535",
-                "listeners                  | PLAINTEXT://::1:1         | must be a list of NAME://host:port, each name once",
+                "listeners                  | 127.0.0.1:9092            | must be a list of NAME://host:port with unique names",
+                "listeners                  | PLAINTEXT://h:99999       | port 99999 is outside the range 0 to 65535",
+                "listeners                  | PLAINTEXT://::1:1         | must be a list of NAME://host:port with unique names",
                 "admin.listener             | 127.0.0.1:9644            | -",
-                "admin.listener             | 127.0.0.1                 | 'must be host:port, where port 0 picks a free one'",
+                "admin.listener             | 127.0.0.1                 | 'must be host:port, where port 0 selects a free port'",
                 "flush                      | group                     | -",
                 "flush                      | GROUP                     | 'must be one of replicated, group'",
                 "log.segment.bytes          | 1048576                   | -",
-                "log.segment.bytes          | 1048575                   | 'must be a whole number, at least 1048576; above 1073741824 it counts as that (bytes)'",
+                "log.segment.bytes          | 1048575                   | 'must be an integer of at least 1048576 (capped at 1073741824) (bytes)'",
                 "auto.create.topics.enable  | FALSE                     | -",
                 "auto.create.topics.enable  | yes                       | must be true or false",
                 "log.cleaner.min.cleanable.ratio | 0.25                 | -",
@@ -43,26 +43,26 @@ class ConfigTableTest {
                 "log.cleaner.min.cleanable.ratio | NaN                  | must be a number from 0 to 1",
                 "log.retention.hours        | 24                        | -",
                 "log.retention.hours        | -1                        | -",
-                "log.retention.hours        | 9223372036854775807       | 'stands for log.retention.ms=3600000 times the value, which must be a whole number, at least -1'",
+                "log.retention.hours        | 9223372036854775807       | 'is multiplied by 3600000 to set log.retention.ms, which must be an integer of at least -1'",
                 "controller.quorum.voters   | ''                        | -",
                 "controller.quorum.voters   | 1@a:9093,2@[::1]:9093:9999 | -",
                 "controller.quorum.voters   | 1@a                       | must be a list of id@host:port or id@host:port:raft-port",
                 "controller.quorum.voters   | a:9093                    | must be a list of id@host:port or id@host:port:raft-port",
-                "controller.quorum.voters   | 1@a:65535                 | there is no port after 65535 for Raft: add another, as in 1@a:65535:9094",
+                "controller.quorum.voters   | 1@a:65535                 | 'the default Raft port, 65535 + 1, is out of range; specify one, as in 1@a:65535:9094'",
                 "log.segmnt.bytes           | 1                         | unknown node key; did you mean log.segment.bytes?",
                 "num.partition              | 1                         | unknown node key; did you mean num.partitions?",
-                "zookeeper.connect          | x                         | 'there is no ZooKeeper: the controllers are in controller.quorum.voters'",
+                "zookeeper.connect          | x                         | 'ZooKeeper is not supported; list the controllers in controller.quorum.voters'",
                 "ssl.keystore.location      | x                         | -",
                 "listener.name.tls.ssl.keystore.location | x             | -",
                 "listener.name.tls.ssl.keystore.type | PKCS              | 'must be one of JKS, PKCS12, PEM'",
-                "listener.name.tls.log.dirs | x                         | is no setting that a listener can have for itself",
-                "ssl.engine.factory.class   | x                         | classes from elsewhere are not loaded",
+                "listener.name.tls.log.dirs | x                         | cannot be set per listener",
+                "ssl.engine.factory.class   | x                         | plugin classes are not supported",
                 "listener.security.protocol.map | CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT | -",
-                "listener.security.protocol.map | PLAINTEXT:TLS         | 'must be a list of NAME:PROTOCOL, where a protocol is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL'",
+                "listener.security.protocol.map | PLAINTEXT:TLS         | 'must be a list of NAME:PROTOCOL, where PROTOCOL is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL'",
                 "num.replica.fetchers       | 2                         | -",
-                "num.replica.fetchers       | two                       | must be a whole number from -2147483648 to 2147483647",
+                "num.replica.fetchers       | two                       | must be an integer from -2147483648 to 2147483647",
                 "log.roll.jitter.ms         | ''                        | -",
-                "broker.id                  | -2                        | must be a whole number from 0 to 2147483647",
+                "broker.id                  | -2                        | must be an integer from 0 to 2147483647",
                 "max.connections.per.ip.overrides | '10.0.0.7:5, [::1]:0,::1:7,some.host:9' | -",
                 "max.connections.per.ip.overrides | 10.0.0.7            | 'must be a list of host:connections, such as 10.0.0.7:100'",
             })
@@ -73,7 +73,7 @@ class ConfigTableTest {
 
     @Test
     void describedDocumentationIsPlainText() {
-        assertThat(NodeKeys.ADMIN_LISTENER.documentation()).contains("the interface at /v1");
+        assertThat(NodeKeys.ADMIN_LISTENER.documentation()).contains("the REST API at /v1");
         assertThat(NodeKeys.TABLE.keys())
                 .allSatisfy(key -> assertThat(key.documentation()).doesNotContain("]("));
     }
@@ -86,7 +86,7 @@ class ConfigTableTest {
                         """
                         flush=y: must be one of replicated, group
                         no.such.key.at.all=z: unknown node key
-                        node.id=x: must be a whole number from 0 to 2147483647""");
+                        node.id=x: must be an integer from 0 to 2147483647""");
     }
 
     @Test
@@ -117,7 +117,7 @@ class ConfigTableTest {
                         .get(NodeKeys.NODE_ID))
                 .isEqualTo(7);
         assertThatThrownBy(() -> NodeKeys.TABLE.parse(Map.of("broker.id", "7", "node.id", "8")))
-                .hasMessage("broker.id=7: is the same key as node.id=8: leave one out");
+                .hasMessage("broker.id=7: is an alias for node.id, which is set to 8; remove one of the two");
     }
 
     @Test

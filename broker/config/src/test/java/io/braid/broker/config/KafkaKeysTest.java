@@ -104,7 +104,8 @@ class KafkaKeysTest {
         texts.put(change.substring(0, change.indexOf('=')), change.substring(change.indexOf('=') + 1));
 
         assertThatThrownBy(() -> NodeConfig.parse(texts))
-                .hasMessageContaining("controllers are not looked for: name all of them in controller.quorum.voters");
+                .hasMessageContaining(
+                        "controller discovery is not supported; list all controllers in controller.quorum.voters");
     }
 
     @Test
@@ -114,7 +115,7 @@ class KafkaKeysTest {
         texts.put("controller.listener", "127.0.0.1:9097");
 
         assertThatThrownBy(() -> NodeConfig.parse(texts))
-                .hasMessageContaining("CONTROLLER://:9093 is for controllers by controller.listener.names");
+                .hasMessageContaining("CONTROLLER://:9093 is listed in controller.listener.names");
     }
 
     @Test

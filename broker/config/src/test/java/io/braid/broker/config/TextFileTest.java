@@ -50,7 +50,7 @@ class TextFileTest {
         Path latin = file(TEXT.replace("œ", "oe"), StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> TextFile.read(latin))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll(latin.toString(), "line 3 is not UTF-8");
+                .hasMessageContainingAll(latin.toString(), "line 3 is not valid UTF-8");
     }
 
     @Test

@@ -52,20 +52,20 @@ class TopicConfigsTest {
                 "follower.replication.throttled.replicas | 0          | 'must be a list of partition:broker, or *'",
                 "cleanup.policy          | shred          | must be a list of delete, compact",
                 "retention.ms            | -1             | -",
-                "retention.ms            | abc            | must be a whole number, at least -1 (ms)",
-                "retention.ms            | -2             | must be a whole number, at least -1 (ms)",
+                "retention.ms            | abc            | must be an integer of at least -1 (ms)",
+                "retention.ms            | -2             | must be an integer of at least -1 (ms)",
                 "max.message.bytes       | 2147483647     | -",
-                "max.message.bytes       | 2147483648     | must be a whole number from 0 to 2147483647 (bytes)",
+                "max.message.bytes       | 2147483648     | must be an integer from 0 to 2147483647 (bytes)",
                 "message.timestamp.type  | LogAppendTime  | -",
                 "message.timestamp.type  | logappendtime  | 'must be one of CreateTime, LogAppendTime'",
                 "segment.bytes           | 1048576        | -",
-                "segment.bytes           | 1000           | 'must be a whole number from 1048576 to 2147483647"
+                "segment.bytes           | 1000           | 'must be an integer from 1048576 to 2147483647"
                         + " (bytes)'",
-                "min.insync.replicas     | 0              | must be a whole number from 1 to 32767",
-                "compression.gzip.level  | 0              | 'must be a whole number from 1 to 9, or -1'",
+                "min.insync.replicas     | 0              | must be an integer from 1 to 32767",
+                "compression.gzip.level  | 0              | 'must be an integer from 1 to 9, or -1'",
                 "unclean.leader.election.enable | false   | -",
                 "unclean.leader.election.enable | true    | -",
-                "remote.storage.enable   | true           | must be false: there is no remote storage",
+                "remote.storage.enable   | true           | 'must be false, because remote storage is not supported'",
                 "no.such.config          | 1              | unknown topic key",
                 "qzxj                    | 1              | unknown topic key",
                 "retention.m             | 1              | unknown topic key; did you mean retention.ms?",
@@ -202,15 +202,15 @@ class TopicConfigsTest {
         assertThat(broker.checkAlter("log.cleaner.threads", "2")).isEmpty();
         assertThat(broker.checkAlter("log.cleaner.min.compaction.lag.ms", "x")).isPresent();
         assertThat(broker.checkAlter("num.partitions", "1")).get().satisfies(p -> assertThat(p.reason())
-                .contains("read at start only"));
+                .contains("cannot be updated dynamically"));
         assertThat(broker.checkAlter("log.retention.hours", "1")).get().satisfies(p -> assertThat(p.reason())
                 .contains("set log.retention.ms"));
         assertThat(broker.checkAlter("plugin.from.elsewhere", "1")).isEmpty();
         assertThat(broker.checkAlter("create.topic.policy.class.name", "x"))
                 .get()
-                .satisfies(p -> assertThat(p.reason()).contains("no policies"));
+                .satisfies(p -> assertThat(p.reason()).contains("policies are not supported"));
         assertThat(broker.checkAlter("super.users", "User:me")).get().satisfies(p -> assertThat(p.reason())
-                .contains("read at start only"));
+                .contains("cannot be updated dynamically"));
         assertThat(find(broker.describe(DynamicConfigs.NONE), "num.partitions")).satisfies(entry -> {
             assertThat(entry.readOnly()).isTrue();
             assertThat(entry.source()).isEqualTo(ConfigSource.STATIC_BROKER);

@@ -1,11 +1,10 @@
 /**
- * Who asks, and whether they may.
+ * The identity and authorization of callers.
  *
- * <p>Every request carries a {@link io.braid.broker.access.Caller}, and every handler asks an
- * {@link io.braid.broker.access.Authorizer} before it looks at anything. Until a node is configured with access
- * control, {@link io.braid.broker.access.Authorizer#ALLOW_ALL} answers.
+ * <p>Every request carries a {@link io.braid.broker.access.Caller}, and every handler consults an
+ * {@link io.braid.broker.access.Authorizer} before it accesses any state. A node without access control uses
+ * {@link io.braid.broker.access.Authorizer#ALLOW_ALL}.
  *
- * <p>Read {@link io.braid.broker.access.Authorizer} first. Everything here is immutable and may be used from any
- * thread.
+ * <p>Start with {@link io.braid.broker.access.Authorizer}. All classes are immutable and may be used from any thread.
  */
 package io.braid.broker.access;

@@ -78,7 +78,8 @@ abstract class EnclosingMessage extends VendorMessage {
     public final void read(Readable in, short version) {
         int length = in.readInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedException("invalid field length " + length + " with " + in.remaining() + " bytes remaining");
+            throw new MalformedException(
+                    "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
         }
         readFields(in.readArray(length));
         begin().ifPresent(message -> message.read(in, enclosedVersion()));

@@ -55,7 +55,8 @@ public abstract class ReplicationMessage extends VendorMessage {
     public final void read(Readable in, short version) {
         int length = in.readInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedException("invalid field length " + length + " with " + in.remaining() + " bytes remaining");
+            throw new MalformedException(
+                    "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
         }
         byte[] fields = in.readArray(length);
         behind = in;

@@ -86,7 +86,8 @@ public final class InitialUsers {
             end = next.end();
         }
         if (credentials.isEmpty() || end < text.length()) {
-            throw problem(file, "the line for " + user + " must have the form " + user + "=SCRAM-SHA-256=[password=...]");
+            throw problem(
+                    file, "the line for " + user + " must have the form " + user + "=SCRAM-SHA-256=[password=...]");
         }
         return credentials;
     }
@@ -103,7 +104,8 @@ public final class InitialUsers {
         try {
             if (password.matches()) {
                 int iterations = password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1));
-                requireIterations(mechanism, iterations); // Checked first, because the hashing time grows with the count.
+                requireIterations(
+                        mechanism, iterations); // Checked first, because the hashing time grows with the count.
                 return new ScramFormatter(mechanism).generateCredential(password.group(2), iterations);
             }
             ScramCredential stored = ScramCredentialUtils.credentialFromString(options);

@@ -133,7 +133,8 @@ final class KerberosService implements AutoCloseable {
             try {
                 return users.shortName(KerberosName.parse(server.getAuthorizationID()));
             } catch (IOException | IllegalArgumentException e) {
-                throw new SaslException("cannot map " + server.getAuthorizationID() + " to a user name: " + e.getMessage(), e);
+                throw new SaslException(
+                        "cannot map " + server.getAuthorizationID() + " to a user name: " + e.getMessage(), e);
             }
         }
 

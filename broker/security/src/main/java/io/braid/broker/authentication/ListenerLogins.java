@@ -182,9 +182,7 @@ public final class ListenerLogins implements AutoCloseable {
                     new ListenerName(config.listener().name()), mechanism, settings));
         } catch (KafkaException | IllegalArgumentException e) {
             throw new IOException(
-                    config.problem(SaslKeys.JAAS, "is invalid: " + innermost(e))
-                            .message(),
-                    e);
+                    config.problem(SaslKeys.JAAS, "is invalid: " + innermost(e)).message(), e);
         }
     }
 

@@ -47,7 +47,8 @@ final class Login {
      */
     synchronized byte[] evaluate(byte[] token) throws SaslException {
         if (before.isPresent() && !before.get().equals(mechanism)) {
-            throw new SaslException("the client authenticated with " + before.get() + " and cannot re-authenticate with another mechanism");
+            throw new SaslException("the client authenticated with " + before.get()
+                    + " and cannot re-authenticate with another mechanism");
         }
         if (failed || isComplete()) { // Otherwise a client could change its principal without a new handshake.
             throw new SaslException("the client sent a message after authentication had ended");

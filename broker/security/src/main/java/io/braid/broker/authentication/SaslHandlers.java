@@ -100,7 +100,9 @@ public final class SaslHandlers implements AutoCloseable {
     }
 
     public void addTo(HandlerTable.Builder builder) {
-        builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake); // librdkafka authenticates only if all versions are advertised.
+        builder.kafka(
+                ApiKeys.SASL_HANDSHAKE,
+                this::handshake); // librdkafka authenticates only if all versions are advertised.
         builder.kafka(ApiKeys.SASL_AUTHENTICATE, this::authenticate);
         builder.kafka(
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(metadata, authorizer));
@@ -244,7 +246,8 @@ public final class SaslHandlers implements AutoCloseable {
         }
         // The nonce is checked before the password, so this message does not help password guessing.
         return String.valueOf(cause.getMessage()).contains("client nonce")
-                ? "This client has a SCRAM bug, like librdkafka before 2.6.1. Upgrade the client, or use PLAIN" + " over TLS"
+                ? "This client has a SCRAM bug, like librdkafka before 2.6.1. Upgrade the client, or use PLAIN"
+                        + " over TLS"
                 : "Authentication failed due to invalid credentials with SASL mechanism " + login.mechanism();
     }
 

@@ -1,8 +1,8 @@
 /**
- * How clients log in by SASL.
+ * SASL authentication of clients.
  *
- * <p>Read {@link io.braid.broker.authentication.SaslHandlers} first: it answers the two requests of a login, with the servers that kafka-clients
- * has for each mechanism. {@link io.braid.broker.authentication.ScramUsers} has the credentials of the cluster. Passwords and tokens are
- * checked on threads of their own, never on an event loop.
+ * <p>Start with {@link io.braid.broker.authentication.SaslHandlers}, which handles the two SASL requests using the
+ * kafka-clients server for each mechanism. {@link io.braid.broker.authentication.ScramUsers} holds the cluster's
+ * credentials. Passwords and tokens are checked on dedicated threads, never on an event loop.
  */
 package io.braid.broker.authentication;

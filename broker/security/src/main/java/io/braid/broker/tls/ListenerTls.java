@@ -75,7 +75,8 @@ public final class ListenerTls {
         try {
             return new Principal(Principal.ANONYMOUS.type(), rules.getName(subject));
         } catch (IOException e) {
-            throw new SSLException("no rule in " + SslKeys.PRINCIPAL_RULES + " matches the certificate of " + subject, e);
+            throw new SSLException(
+                    "no rule in " + SslKeys.PRINCIPAL_RULES + " matches the certificate of " + subject, e);
         }
     }
 

@@ -58,7 +58,8 @@ record PemKey(String type, String text) {
     static PrivateKey plain(String pem) throws GeneralSecurityException {
         PemKey key = in(pem);
         if (!key.type.isEmpty()) {
-            throw new InvalidKeySpecException("must be a PRIVATE KEY, not an " + key.type + " PRIVATE KEY; convert it with openssl pkcs8 -topk8 -nocrypt");
+            throw new InvalidKeySpecException("must be a PRIVATE KEY, not an " + key.type
+                    + " PRIVATE KEY; convert it with openssl pkcs8 -topk8 -nocrypt");
         }
         return key.read("");
     }
@@ -80,8 +81,7 @@ record PemKey(String type, String text) {
                 // The key has another algorithm or is corrupt.
             }
         }
-        throw new InvalidKeySpecException(
-                "the private key is corrupt, or is not an RSA, EC, Ed25519 or DSA key");
+        throw new InvalidKeySpecException("the private key is corrupt, or is not an RSA, EC, Ed25519 or DSA key");
     }
 
     private byte[] pkcs8(String password) throws GeneralSecurityException {

@@ -103,8 +103,7 @@ final class StoredKeys {
         if (source.equals(SslKeys.KEYSTORE_LOCATION)) {
             requireReadable(config, SslKeys.KEYSTORE_LOCATION, SslKeys.KEYSTORE_TYPE);
             if (!isPem(config) && config.get(password).isEmpty()) {
-                throw problem(
-                        config, password, "is required to open " + config.get(SslKeys.KEYSTORE_LOCATION));
+                throw problem(config, password, "is required to open " + config.get(SslKeys.KEYSTORE_LOCATION));
             }
         } else if (source.equals(SslKeys.TRUSTSTORE_LOCATION)) {
             requireReadable(config, SslKeys.TRUSTSTORE_LOCATION, SslKeys.TRUSTSTORE_TYPE);
@@ -134,7 +133,9 @@ final class StoredKeys {
                 throw problem(
                         config,
                         ofStore ? password : SslKeys.KEY_PASSWORD,
-                        (ofStore ? "does not open " + config.get(locationOf(source)) : "does not decrypt the private key"));
+                        (ofStore
+                                ? "does not open " + config.get(locationOf(source))
+                                : "does not decrypt the private key"));
             }
             throw problem(config, source, reason(e));
         } catch (StackOverflowError e) { // Thrown by a regular expression in Kafka's parser.

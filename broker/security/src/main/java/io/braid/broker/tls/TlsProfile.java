@@ -57,11 +57,15 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
                     : usable(config, SslKeys.CIPHERS, engine.getSupportedCipherSuites());
             if (!protocols.contains("TLSv1.3") && TLS_1_3_SUITES.containsAll(suites)) {
                 throw StoredKeys.problem(
-                        config, SslKeys.CIPHERS, "contains only TLSv1.3 suites, but " + SslKeys.PROTOCOLS + " omits TLSv1.3");
+                        config,
+                        SslKeys.CIPHERS,
+                        "contains only TLSv1.3 suites, but " + SslKeys.PROTOCOLS + " omits TLSv1.3");
             }
             if (protocols.equals(List.of("TLSv1.3")) && Collections.disjoint(suites, TLS_1_3_SUITES)) {
                 throw StoredKeys.problem(
-                        config, SslKeys.CIPHERS, "contains no TLSv1.3 suite, but TLSv1.3 is the only protocol in " + SslKeys.PROTOCOLS);
+                        config,
+                        SslKeys.CIPHERS,
+                        "contains no TLSv1.3 suite, but TLSv1.3 is the only protocol in " + SslKeys.PROTOCOLS);
             }
             Optional<String> obstacle = obstacle(config, keys, protocols, suites);
             if (obstacle.isEmpty()) {

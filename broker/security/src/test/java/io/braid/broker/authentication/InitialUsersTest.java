@@ -51,11 +51,11 @@ class InitialUsersTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''                                             | names no user",
-                "alice                                          | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
-                "alice=secret                                   | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
-                "alice=SCRAM-SHA-1=[password=x]                 | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
-                "alice=SCRAM-SHA-256=[password=x] and           | the line of alice must be alice=SCRAM-SHA-256=[password=...]",
+                "''                                             | the file defines no users",
+                "alice                                          | the line for alice must have the form alice=SCRAM-SHA-256=[password=...]",
+                "alice=secret                                   | the line for alice must have the form alice=SCRAM-SHA-256=[password=...]",
+                "alice=SCRAM-SHA-1=[password=x]                 | the line for alice must have the form alice=SCRAM-SHA-256=[password=...]",
+                "alice=SCRAM-SHA-256=[password=x] and           | the line for alice must have the form alice=SCRAM-SHA-256=[password=...]",
                 "alice=SCRAM-SHA-256=[secret]                   | the credential of alice must be [password=...]",
                 "alice=SCRAM-SHA-256=[iterations=2147483647,password=x] | the credential of alice must be [password=...]",
                 "alice=SCRAM-SHA-256=[iterations=7,password=x]  | the credential of alice must be [password=...]",
@@ -70,7 +70,7 @@ class InitialUsersTest {
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // backtracking would take days
     void aLongRunOfSpacesIsRejected() {
         assertThatThrownBy(() -> read("alice=," + " ".repeat(200_000) + "x"))
-                .hasMessageContaining("the line of alice must be");
+                .hasMessageContaining("the line for alice must have the form");
     }
 
     @Test

@@ -50,8 +50,9 @@ class ClusterCertificatesTest {
         assertThat(problem(key, certificate, authority)).isEmpty();
         assertThat(problem(missing, certificate, authority)).isEqualTo(KEY + "=" + missing + ": no such file");
         assertThat(problem(traditional, certificate, authority))
-                .startsWith(KEY + "=" + traditional + ": must be a PRIVATE KEY and not an RSA PRIVATE KEY: openssl ");
-        assertThat(problem(key, key, authority)).isEqualTo(CERTIFICATE + "=" + key + ": has no certificate");
+                .startsWith(KEY + "=" + traditional
+                        + ": must be a PRIVATE KEY, not an RSA PRIVATE KEY; convert it with openssl ");
+        assertThat(problem(key, key, authority)).isEqualTo(CERTIFICATE + "=" + key + ": contains no certificate");
         assertThat(problem(key, certificate, empty)).isEqualTo(AUTHORITY + "=" + empty + ": the file is empty");
         assertThat(problem(oldKey, certificate, authority))
                 .isEqualTo(CERTIFICATE + "=" + certificate + ": the private key is not that of the first certificate");

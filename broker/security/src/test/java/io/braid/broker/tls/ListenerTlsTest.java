@@ -79,9 +79,9 @@ class ListenerTlsTest {
                 .isEmpty();
         if (name.contains("encrypted")) {
             assertThat(problem(LOCATION, file, TYPE, "PEM"))
-                    .isEqualTo("ssl.key.password=: is not set, and the private key is encrypted");
+                    .isEqualTo("ssl.key.password=: is required, because the private key is encrypted");
             assertThat(problem(LOCATION, file, TYPE, "PEM", "ssl.key.password", "wrong"))
-                    .isEqualTo("ssl.key.password=(hidden): does not open the private key");
+                    .isEqualTo("ssl.key.password=(hidden): does not decrypt the private key");
         }
     }
 
@@ -108,21 +108,21 @@ class ListenerTlsTest {
         Path text = Files.writeString(directory.resolve("text.pem"), "no key here\n");
         Path empty = Files.createFile(directory.resolve("empty.pem"));
 
-        assertThat(problem()).isEqualTo(LOCATION + "=: is not set, and TLS://127.0.0.1:0 needs a key");
+        assertThat(problem()).isEqualTo(LOCATION + "=: is required, because TLS://127.0.0.1:0 uses TLS");
         assertThat(problem(LOCATION, "/no/such.pem", TYPE, "PEM")).isEqualTo(LOCATION + "=/no/such.pem: no such file");
         assertThat(problem(LOCATION, empty, TYPE, "PEM")).isEqualTo(LOCATION + "=" + empty + ": the file is empty");
-        assertThat(problem(LOCATION, text, TYPE, "PEM")).isEqualTo(LOCATION + "=" + text + ": has no private key");
-        assertThat(problem(LOCATION, good, PASSWORD, "x")).isEqualTo(TYPE + "=JKS: is not what " + good + " is: PEM");
+        assertThat(problem(LOCATION, text, TYPE, "PEM")).isEqualTo(LOCATION + "=" + text + ": contains no private key");
+        assertThat(problem(LOCATION, good, PASSWORD, "x"))
+                .isEqualTo(TYPE + "=JKS: does not match " + good + ", which is PEM");
         assertThat(problem(LOCATION, store, TYPE, "PEM"))
-                .isEqualTo(TYPE + "=PEM: is not what " + store + " is: PKCS12");
+                .isEqualTo(TYPE + "=PEM: does not match " + store + ", which is PKCS12");
         assertThat(problem(LOCATION, good, TYPE, "PEM", "ssl.truststore.location", good))
-                .isEqualTo("ssl.truststore.type=JKS: is not what " + good + " is: PEM");
-        assertThat(problem(LOCATION, store, TYPE, "PKCS12"))
-                .isEqualTo(PASSWORD + "=: is not set, and " + store + " needs one");
+                .isEqualTo("ssl.truststore.type=JKS: does not match " + good + ", which is PEM");
+        assertThat(problem(LOCATION, store, TYPE, "PKCS12")).isEqualTo(PASSWORD + "=: is required to open " + store);
         assertThat(problem(LOCATION, store, TYPE, "PKCS12", PASSWORD, "wrong"))
                 .isEqualTo(PASSWORD + "=(hidden): does not open " + store);
         assertThat(problem(LOCATION, ownPassword, TYPE, "JKS", PASSWORD, TestStores.PASSWORD))
-                .isEqualTo("ssl.key.password=: does not open the private key");
+                .isEqualTo("ssl.key.password=: does not decrypt the private key");
         assertThat(problem(LOCATION, expired, TYPE, "PEM"))
                 .startsWith(LOCATION + "=" + expired + ": the certificate of CN=old has expired on ");
         assertThat(problem(LOCATION, early, TYPE, "PEM"))
@@ -145,8 +145,8 @@ class ListenerTlsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "TLS://h:1,OTHER://h:2 | TLS:SSL | listener.security.protocol.map=TLS:SSL: does not say what OTHER://h:2 speaks",
-                "SASL_PLAINTEXT://h:1,OTHER://h:2 | X:PLAINTEXT | listener.security.protocol.map=X:PLAINTEXT: does not say what OTHER://h:2 speaks",
+                "TLS://h:1,OTHER://h:2 | TLS:SSL | listener.security.protocol.map=TLS:SSL: defines no security protocol for OTHER://h:2",
+                "SASL_PLAINTEXT://h:1,OTHER://h:2 | X:PLAINTEXT | listener.security.protocol.map=X:PLAINTEXT: defines no security protocol for OTHER://h:2",
                 "TLS://h:1 | TLS:TLS | listener.security.protocol.map=TLS:TLS: must be a list of NAME:PROTOCOL",
             })
     void listenerWithoutAProtocolIsRejected(String listeners, String protocols, String problem) {

@@ -131,8 +131,8 @@ class TlsProfileTest {
             delimiter = '|',
             value = {
                 "ssl.enabled.protocols=SSLv3 | ssl.enabled.protocols=SSLv3: cannot be used: this JVM allows only",
-                "ssl.enabled.protocols=TLSv1.2 ssl.cipher.suites=" + AES_256 + " | has only suites of TLSv1.3",
-                "ssl.enabled.protocols=TLSv1.3 ssl.cipher.suites=" + OLD_128 + " | has no suite of TLSv1.3",
+                "ssl.enabled.protocols=TLSv1.2 ssl.cipher.suites=" + AES_256 + " | contains only TLSv1.3 suites",
+                "ssl.enabled.protocols=TLSv1.3 ssl.cipher.suites=" + OLD_128 + " | contains no TLSv1.3 suite",
                 "ssl.provider=BoringSSL ssl.cipher.suites=" + AES_256 + " | because ssl.cipher.suites is set",
             })
     void settingsThatNoClientCanMeetAreRejected(String settings, String message) {

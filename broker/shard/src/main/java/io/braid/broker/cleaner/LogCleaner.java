@@ -179,7 +179,8 @@ public final class LogCleaner implements AutoCloseable {
             return Optional.of(result);
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
-        } catch (SegmentGoneException | ClosedChannelException e) { // Retention or truncation removed the segment first.
+        } catch (SegmentGoneException
+                | ClosedChannelException e) { // Retention or truncation removed the segment first.
             LOG.debug("event=compaction_deferred shard={} reason=\"{}\"", shard, e.getMessage());
         } catch (IOException | RuntimeException e) {
             events.onFailed(shard);

@@ -113,7 +113,8 @@ final class LeaderSession {
             return;
         }
         if (!request.follower().equals(follower) || request.number() != nextNumber) {
-            context.close("received request " + request.number() + " from " + request.follower() + ", but the session of " + follower + " expects request " + nextNumber);
+            context.close("received request " + request.number() + " from " + request.follower()
+                    + ", but the session of " + follower + " expects request " + nextNumber);
             return;
         }
         nextNumber++;

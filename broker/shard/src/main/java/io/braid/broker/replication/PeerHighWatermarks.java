@@ -56,6 +56,7 @@ public final class PeerHighWatermarks implements HighWatermarks {
         boolean whole = answer.error() == Errors.NONE && answer.highWatermarks().size() == count;
         return whole
                 ? CompletableFuture.completedFuture(answer.highWatermarks())
-                : CompletableFuture.failedFuture(new IOException("the high watermark request failed: " + answer.error()));
+                : CompletableFuture.failedFuture(
+                        new IOException("the high watermark request failed: " + answer.error()));
     }
 }

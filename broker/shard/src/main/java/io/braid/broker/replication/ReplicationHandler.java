@@ -187,7 +187,8 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             } else if (shard.isEmpty()
                     || shard.get().leader() != brokerId
                     || shard.get().leaderEpoch() != request.leaderEpoch()) {
-                context.reply(ReplicaSnapshotResponse.failed(Errors.NOT_LEADER_OR_FOLLOWER, "the shard has a different leader or leader epoch"));
+                context.reply(ReplicaSnapshotResponse.failed(
+                        Errors.NOT_LEADER_OR_FOLLOWER, "the shard has a different leader or leader epoch"));
             } else {
                 snapshots.open(context);
             }

@@ -58,8 +58,9 @@ public final class LogDirectories {
             Optional<Uuid> id =
                     directory == null ? homes.directoryAt(absolute(path)) : Optional.of(directory.directoryId());
             if (id.isEmpty() && homes.revision() == 0) {
-                throw new IOException(
-                        "log directory " + path + " is unusable, and no other directory records which shards it holds; remove it from log.dirs" + " to abandon those shards");
+                throw new IOException("log directory " + path
+                        + " is unusable, and no other directory records which shards it holds; remove it from log.dirs"
+                        + " to abandon those shards");
             }
             id.ifPresent(known -> {
                 ids.put(path, known);
@@ -267,7 +268,10 @@ public final class LogDirectories {
             try {
                 save();
             } catch (IOException e) {
-                LOG.warn("event=shard_homes_not_saved shard={}", shardId, e); // The mapping can be rebuilt from the directories.
+                LOG.warn(
+                        "event=shard_homes_not_saved shard={}",
+                        shardId,
+                        e); // The mapping can be rebuilt from the directories.
             }
             return chosen;
         }

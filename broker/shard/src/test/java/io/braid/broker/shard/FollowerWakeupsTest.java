@@ -28,7 +28,9 @@ class FollowerWakeupsTest {
         wakeups.publish(10, 8, new int[] {LEADER, 2, 3});
 
         assertThat(isAckUrgent(2, 10)).isFalse();
-        assertThat(isAckUrgent(3, 8)).as("the follower has no uncommitted entries").isFalse();
+        assertThat(isAckUrgent(3, 8))
+                .as("the follower has no uncommitted entries")
+                .isFalse();
         assertThat(isAckUrgent(3, 9)).isTrue();
     }
 
@@ -45,7 +47,9 @@ class FollowerWakeupsTest {
         wakeups.publish(10, 8, new int[] {LEADER, 2, 3});
 
         assertThat(isUrgent(2, 10, 8)).isFalse();
-        assertThat(isUrgent(2, 9, 8)).as("an entry is available for the follower").isTrue();
+        assertThat(isUrgent(2, 9, 8))
+                .as("an entry is available for the follower")
+                .isTrue();
     }
 
     @Test
@@ -60,7 +64,9 @@ class FollowerWakeupsTest {
     void fetchOnAnIdleShardIsUrgent() {
         wakeups.publish(10, 10, new int[] {LEADER, 2, 3});
 
-        assertThat(isUrgent(2, 10, 10)).as("the follower must learn the commit LSN").isTrue();
+        assertThat(isUrgent(2, 10, 10))
+                .as("the follower must learn the commit LSN")
+                .isTrue();
     }
 
     @Test

@@ -79,7 +79,7 @@ class LogDirectoriesTest {
     void unusableDirectoryWithUnknownShardsIsAnError() throws Exception {
         assertThatThrownBy(() -> without("b", "a", "b"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("take it out of log.dirs");
+                .hasMessageContaining("remove it from log.dirs");
     }
 
     @Test

@@ -69,7 +69,7 @@ class ShardReplicaTest {
         replica.append(List.of(append), NOW_MS);
 
         assertThat(append.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
-        assertThat(append.message()).contains("up to " + EntryBatch.MAX_BATCH_BYTES);
+        assertThat(append.message()).contains("at most " + EntryBatch.MAX_BATCH_BYTES);
     }
 
     @Test

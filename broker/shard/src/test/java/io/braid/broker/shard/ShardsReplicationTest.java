@@ -230,7 +230,9 @@ class ShardsReplicationTest {
         brokers.leader.drain();
         brokers.leader.onCutOff();
         brokers.leader.drain();
-        assertThat(waiting).as("entries may have been committed since the last check").isNotDone();
+        assertThat(waiting)
+                .as("entries may have been committed since the last check")
+                .isNotDone();
         while (!waiting.isDone()) { // The first check may have preceded the append.
             brokers.leader.onCutOff();
             brokers.leader.drain();
@@ -287,7 +289,9 @@ class ShardsReplicationTest {
     @Test
     void appendsThatPrecedeTheElectionUpdateWaitForItInOrder() throws Exception {
         CountDownLatch newsArrived = new CountDownLatch(1);
-        brokers.follower.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(newsArrived)); // The remaining messages are processed in one poll.
+        brokers.follower.run(
+                brokers.shard,
+                nowMs -> TwoBrokers.awaitLatch(newsArrived)); // The remaining messages are processed in one poll.
         CompletableFuture<PartitionAppend> first = brokers.append(brokers.follower, TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(brokers.follower, TestBatches.plain(0, 2, 1));
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
@@ -334,7 +338,9 @@ class ShardsReplicationTest {
     void canceledLeadershipTransferAppendsHeldBatchesInOrder() throws Exception {
         brokers.follower.drain();
         CountDownLatch asked = new CountDownLatch(1);
-        brokers.leader.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(asked)); // The remaining messages are processed in one poll.
+        brokers.leader.run(
+                brokers.shard,
+                nowMs -> TwoBrokers.awaitLatch(asked)); // The remaining messages are processed in one poll.
         var unused = brokers.leader.quiesce(List.of(brokers.shard), TwoBrokers.TIMEOUT_S * 1000);
         CompletableFuture<PartitionAppend> first = brokers.append(TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(TestBatches.plain(0, 2, 1));

@@ -586,7 +586,9 @@ public final class ShardReplica {
     }
 
     private static String tooLarge(PartitionAppend append) {
-        return "the batch has " + append.batch().remaining() + " bytes, but regardless of max.message.bytes, the broker stores at most " + EntryBatch.MAX_BATCH_BYTES;
+        return "the batch has " + append.batch().remaining()
+                + " bytes, but regardless of max.message.bytes, the broker stores at most "
+                + EntryBatch.MAX_BATCH_BYTES;
     }
 
     private String notEnough(PartitionAppend append) {

@@ -100,7 +100,9 @@ class InSyncSetTest {
         leader.onProposalResult(proposal, Errors.INELIGIBLE_REPLICA, f.nowMs);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
-        assertThat(leader.commitLsn()).as("the rejected member is no longer required").isEqualTo(3);
+        assertThat(leader.commitLsn())
+                .as("the rejected member is no longer required")
+                .isEqualTo(3);
         assertThat(leader.proposal(f.nowMs)).isEmpty();
         f.ask(leader, f.fetch(2, 5, 3, 5));
         assertThat(leader.proposal(f.nowMs + 1000)).isPresent();
@@ -132,7 +134,9 @@ class InSyncSetTest {
         f.fenced[2] = true;
         leader.assign(f.assignmentAt(lost.version(), 1, 5, 1), f.nowMs);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        assertThat(leader.commitLsn()).as("the proposed member may already be in the ISR").isEqualTo(2);
+        assertThat(leader.commitLsn())
+                .as("the proposed member may already be in the ISR")
+                .isEqualTo(2);
 
         // Broker 2 no longer qualifies, but another proposal is needed to resolve the unknown outcome.
         Command.AlterShard again = leader.proposal(f.nowMs + 1000).orElseThrow();
