@@ -47,11 +47,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node: controller, broker, or both, as {@code process.roles} says.
+ * One node: a controller, a broker or both, depending on {@code process.roles}.
  *
- * <p>The order of a start: directories locked, ports reserved, Raft ready and the broker registered (while the shards' logs recover),
- * cluster id, image, shards recovered, clients' ports open, leadership taken, requests let in. {@link #close} undoes it in reverse. Start and
- * close block; each is called by one thread, once.
+ * <p>Startup locks the directories, reserves the ports, starts Raft and registers the broker while the shard logs
+ * recover, obtains the cluster id and the metadata image, waits for recovery, opens the client ports, accepts
+ * leadership, and finally admits requests. {@link #close} reverses these steps. Both methods block, and each must be
+ * called only once.
  */
 public final class BraidNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BraidNode.class);
@@ -76,9 +77,9 @@ public final class BraidNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node and returns when it serves.
+     * Starts a node and returns when it is serving.
      *
-     * @throws NodeStartException it cannot start; everything it had begun is undone
+     * @throws NodeStartException if the node cannot start; everything that was opened has been closed again
      */
     public static BraidNode start(NodeConfig config) throws NodeStartException {
         BraidNode node = new BraidNode(config);
@@ -91,8 +92,7 @@ public final class BraidNode implements AutoCloseable {
         } catch (LogDirectoryInUseException e) {
             node.close();
             throw new NodeStartException(
-                    e.getMessage()
-                            + "; a second node on this machine needs a directory and ports of its own: --data DIR "
+                    e.getMessage() + "; a second node on this machine needs its own directory and ports: --data DIR "
                             + ListenerPorts.freePorts(config),
                     e);
         } catch (LogDirectoryException e) {
@@ -108,7 +108,7 @@ public final class BraidNode implements AutoCloseable {
         }
     }
 
-    /** What the command line prints once the node serves. */
+    /** Returns the line that the command line prints once the node is serving. */
     public String readyLine(long startedMs) {
         StringBuilder line = new StringBuilder("braid ready node=")
                 .append(config.node().nodeId())
@@ -138,7 +138,7 @@ public final class BraidNode implements AutoCloseable {
                 .toString();
     }
 
-    /** Where Kafka clients connect, one address for each listener. */
+    /** Returns the address of each client listener. */
     public List<InetSocketAddress> kafkaAddresses() {
         return broker == null ? List.of() : broker.addresses();
     }
@@ -147,7 +147,7 @@ public final class BraidNode implements AutoCloseable {
         return admin.localAddress();
     }
 
-    /** Waits until the node was closed or had to stop; the reason why it had to, if so. */
+    /** Waits until the node is closed or fails, and returns the reason if it failed. */
     public Optional<String> awaitStopped() throws InterruptedException {
         stopped.await();
         return failure();
@@ -217,7 +217,7 @@ public final class BraidNode implements AutoCloseable {
                 config.listeners().admin().toBind(), metrics::scrape, this::notReady, this::failure, security.admin()));
         StateMemory state =
                 new StateMemory(config.values(), Runtime.getRuntime().maxMemory());
-        // Before the broker, so that it is there until the broker has taken its leave.
+        // Created before the broker, so that it is closed only after the broker has left the cluster.
         EventLoopGroup controllerLoops = controllerLoops();
         if (config.node().isController()) {
             Path directory = config.quorum().directory().resolve(METADATA_DIRECTORY);
@@ -256,7 +256,7 @@ public final class BraidNode implements AutoCloseable {
         serving = true;
     }
 
-    /** Before the quorum is whole: whoever leads it first must not take this broker for one that is gone. */
+    /** Registers before the quorum is complete, so that its first leader does not consider this broker dead. */
     private void register(
             Collection<LogDirectory> directories, MetaProperties meta, EventLoopGroup controllerLoops, ClusterTls tls)
             throws IOException {
@@ -275,10 +275,10 @@ public final class BraidNode implements AutoCloseable {
         broker.serve();
         for (MetaProperties meta : metas) {
             if (meta.clusterId().isPresent() && !meta.clusterId().get().equals(broker.clusterId())) {
-                throw new NodeStartException(
-                        "the data in " + config.log().directories() + " (log.dirs) belongs to cluster "
-                                + meta.clusterId().get() + ", the controllers (controller.quorum.voters) to cluster "
-                                + broker.clusterId() + "; one of the two is not the one meant");
+                throw new NodeStartException("the data in " + config.log().directories()
+                        + " (log.dirs) belongs to cluster " + meta.clusterId().get()
+                        + ", but the controllers (controller.quorum.voters) belong to cluster " + broker.clusterId()
+                        + "; correct one of the two settings");
             }
             Uninterrupted.call(() -> {
                 meta.save(broker.clusterId(), broker.brokerEpoch());
@@ -288,7 +288,10 @@ public final class BraidNode implements AutoCloseable {
         admin.open(broker.http());
     }
 
-    /** Opens what can be opened: one of several directories whose disk does not work takes its shards offline, and not the node. */
+    /**
+     * Opens the usable log directories. A failed disk takes only its own shards offline unless every directory has
+     * failed.
+     */
     private Map<Path, LogDirectory> openDirectories(NodeMetrics metrics) throws LogDirectoryException {
         Map<Path, LogDirectory> usable = new LinkedHashMap<>();
         LogEvents events = new LogEvents(metrics.log());
@@ -298,7 +301,7 @@ public final class BraidNode implements AutoCloseable {
                 usable.put(path, opened(LogDirectory.open(path, logConfig(), events)));
             } catch (LogDirectoryException e) {
                 if (!(e.getCause() instanceof IOException)) {
-                    throw e; // not the disk: somebody else's directory, or of another version
+                    throw e; // not a disk failure: the directory is in use or has another format version
                 }
                 failures.put(path, e);
             }
@@ -330,7 +333,7 @@ public final class BraidNode implements AutoCloseable {
                 log.rewrite());
     }
 
-    /** This node's own controller without a socket, the others over theirs. */
+    /** Returns an in-process channel to this node's controller and socket channels to the others. */
     private List<ControllerChannel> channels(ControllerConnector connector) {
         List<ControllerChannel> channels = new ArrayList<>();
         if (controller != null) {
@@ -344,7 +347,7 @@ public final class BraidNode implements AutoCloseable {
         return channels;
     }
 
-    /** Heartbeats have event loops of their own, so that no client traffic delays them. */
+    /** Heartbeats have a dedicated event loop, so that client traffic cannot delay them. */
     private EventLoopGroup controllerLoops() {
         return loops(1, "braid-heartbeat");
     }
@@ -386,7 +389,7 @@ public final class BraidNode implements AutoCloseable {
         return serving ? failure() : Optional.of("starting or stopping");
     }
 
-    /** Why the node has to stop, if it has to. */
+    /** Returns the fatal error that requires the node to stop, if there is one. */
     private Optional<String> failure() {
         return Optional.ofNullable(fatal.get());
     }

@@ -54,11 +54,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The broker in this process: shards, client listeners, and the session with the controllers.
+ * Wires the broker's components together, and orders their startup and shutdown.
  *
- * <p>Made in three steps: the constructor opens the directories and begins to recover; {@link #register} begins to register;
- * {@link #serve} waits for both, listens to clients, takes leadership and lets their requests in. Owned by the thread that
- * starts and stops the node.
+ * <p>Startup has three steps. The constructor opens the logs and starts recovery. {@link #register} starts to register
+ * with the controllers. {@link #serve} waits for both, binds the client listeners, accepts leadership and admits
+ * requests. Owned by the thread that starts and stops the node.
  */
 final class BrokerRole implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRole.class);
@@ -66,13 +66,19 @@ final class BrokerRole implements AutoCloseable {
     private static final long RECOVERY_TIMEOUT_S = 10;
     private static final long LEAVE_TIMEOUT_S = 5;
 
-    /** Clients that hear from the former leader who leads now go there at once; who only loses its connection must ask first. */
+    /**
+     * How long to keep serving after a handover. A client that receives the new leader in a response goes there
+     * directly, whereas a disconnected client must request metadata first.
+     */
     private static final long FAREWELL_MS = 150;
 
-    /** For what followers have not acknowledged yet when this broker leaves. */
+    /** How long a stopping broker waits for followers to acknowledge outstanding entries. */
     private static final long QUIESCE_MS = 200;
 
-    /** Shards find out within a few milliseconds of each other that a follower has caught up. */
+    /**
+     * The window for batching ISR changes. Shards notice within a few milliseconds of each other that a follower has
+     * caught up.
+     */
     private static final long IN_SYNC_ROUND_MS = 20;
 
     private static final long CUT_OFF_INTERVAL_MS = 500;
@@ -199,12 +205,12 @@ final class BrokerRole implements AutoCloseable {
     }
 
     /**
-     * Begins to register with the controllers, which may only be starting, and does not wait for it.
+     * Starts to register with the controllers, which may still be starting, and returns without waiting.
      *
-     * @param connector for controllers that the metadata names
-     * @param clusterId the cluster that the data belongs to, "" for none yet
-     * @param cleanShutdownEpoch broker epoch of the last run if it ended cleanly, or -1
-     * @param fatal told when the broker must stop
+     * @param connector connects to controllers that the metadata lists
+     * @param clusterId the cluster that the local data belongs to, or an empty string if there is none yet
+     * @param cleanShutdownEpoch the broker epoch of the last run if it ended cleanly, or -1
+     * @param fatal notified when the broker must stop
      */
     void register(
             List<ControllerChannel> controllers,
@@ -228,9 +234,9 @@ final class BrokerRole implements AutoCloseable {
                 fatal);
     }
 
-    /** Waits until the broker is registered and everything is recovered, and serves. */
+    /** Waits for registration and recovery, and then starts to serve clients. */
     void serve() throws IOException, InterruptedException {
-        await(session.ready(), "register with the controllers of controller.quorum.voters");
+        await(session.ready(), "register with the controllers in controller.quorum.voters");
         metadata.bind(session);
         membership.bind(session);
         await(recovered, "recover");
@@ -242,18 +248,18 @@ final class BrokerRole implements AutoCloseable {
         // Bind before others can name this broker as a leader, so that an early client waits briefly instead of failing
         // to connect.
         listeners.bind(ports, security, group);
-        await(session.unfence(), "take leadership");
+        await(session.unfence(), "accept leadership");
         follower.drain();
-        // Images between begin() and now are applied; a leader named by the newest one is ready.
+        // Apply the newest image, so that every shard that it assigns to this broker is ready to lead.
         follower.begin(session.image());
         startServingTasks();
         listeners.open();
-        // A client needs a moment to learn where to write; by then the log can be written to without delay.
+        // Warm up the append path while the first client is still fetching metadata.
         rehearsed = CompletableFuture.runAsync(
                 directories::rehearseAppend, runnable -> new Thread(runnable, "braid-rehearsal").start());
     }
 
-    /** What the leading controller knows of the quorum. */
+    /** Returns the state of the quorum as the active controller reports it. */
     CompletableFuture<QuorumInfo> quorum() {
         return session.quorum();
     }
@@ -266,24 +272,24 @@ final class BrokerRole implements AutoCloseable {
         return session.image().clusterId();
     }
 
-    /** What is below {@code /v1} on the HTTP listener; to be called when the broker serves. */
+    /** Opens the REST API under {@code /v1}. Call once the broker is serving. */
     HttpService http() {
         HttpApi opened = HttpInterface.open(config, metadata, handlers, metrics.history(), listeners.gateway());
         http = Optional.of(opened);
         return opened;
     }
 
-    /** Where clients connect, one for each listener in the order of the configuration. */
+    /** Returns the address of each client listener, in configuration order. */
     List<InetSocketAddress> addresses() {
         return listeners.addresses();
     }
 
-    /** Where other brokers connect. */
+    /** Returns the address of the inter-broker listener. */
     InetSocketAddress replicationAddress() {
         return replication.address();
     }
 
-    /** Gives up leadership, lets answers out, and closes the logs cleanly. */
+    /** Hands over leadership, sends pending responses, and closes the logs cleanly. */
     @Override
     public void close() {
         if (session != null && session.brokerEpoch() >= 0) {
@@ -320,7 +326,10 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    /** A log that is opened after the others were closed would stay open, and the data look like that of a killed process. */
+    /**
+     * Waits for recovery, because a log opened after the others were closed would stay open and look like an unclean
+     * shutdown.
+     */
     private void awaitRecovered() {
         try {
             recovered.get(RECOVERY_TIMEOUT_S, TimeUnit.SECONDS);
@@ -354,7 +363,7 @@ final class BrokerRole implements AutoCloseable {
         });
     }
 
-    /** Shards that this broker leads and another one could lead. */
+    /** Returns the shards that this broker leads and that have another replica. */
     private List<Integer> ledWithOthers() {
         int self = config.node().nodeId();
         return session.image().shards().stream()
@@ -363,7 +372,7 @@ final class BrokerRole implements AutoCloseable {
                 .toList();
     }
 
-    /** Before clients come: one that is refused once may not try again. */
+    /** Creates the initial users before clients connect, because a client may not retry a failed authentication. */
     private void makeFirstUsers() throws IOException, InterruptedException {
         Optional<Command> command = security.users().missing(metadata.image());
         if (command.isPresent()) {
@@ -371,11 +380,11 @@ final class BrokerRole implements AutoCloseable {
                     metadata.submit(command.get()).thenAccept(made -> {
                         if (made.ok()) {
                             LOG.info("event=first_users_made");
-                        } else { // an upgraded cluster, perhaps, whose level has to be raised by a node that runs
+                        } else { // for example, metadata.version must be raised first, which needs a running node
                             LOG.warn("event=first_users_not_made reason=\"{}\"", made.message());
                         }
                     }),
-                    "make the users of " + SaslKeys.INITIAL_USERS);
+                    "create the users in " + SaslKeys.INITIAL_USERS);
         }
     }
 
@@ -385,7 +394,7 @@ final class BrokerRole implements AutoCloseable {
         if (command.isPresent()) {
             await(
                     metadata.submit(command.get()).thenAccept(result -> {
-                        if (!result.ok()) { // the next start or the next change of a user stores it
+                        if (!result.ok()) { // the next start or user change stores it
                             LOG.warn("event=decoy_secret_not_stored reason=\"{}\"", result.message());
                         }
                     }),
@@ -393,7 +402,7 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    /** Of every broker, this one included. */
+    /** Returns a source for the high watermarks of any broker, including this one. */
     private HighWatermarks highWatermarks() {
         HighWatermarks here = new LedHighWatermarks(metadata::image, shards);
         int self = config.node().nodeId();
@@ -403,7 +412,7 @@ final class BrokerRole implements AutoCloseable {
     private void pollDirectories() {
         shards.pollDirectories();
         if (directories.allFailed()) {
-            fatal.get().onFatal("every one of log.dirs has failed", null);
+            fatal.get().onFatal("all directories in log.dirs have failed", null);
         }
     }
 
@@ -427,7 +436,9 @@ final class BrokerRole implements AutoCloseable {
                 cleanShutdownEpoch);
     }
 
-    /** Of this run of the machine, "" where the system does not tell. */
+    /**
+     * Returns the id of the machine's current boot, or an empty string if the operating system does not provide one.
+     */
     private static String bootId() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).trim();

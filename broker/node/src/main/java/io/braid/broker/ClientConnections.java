@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How many connections clients may have, over all listeners for them. Thread-safe. */
+/** Maintains the connection limits that all client listeners share. Thread-safe. */
 final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
@@ -21,9 +21,9 @@ final class ClientConnections {
     private volatile ConfigValues values;
 
     /**
-     * Looks up the hosts in the values before it returns.
+     * Resolves the host names in the initial limits before it returns.
      *
-     * @param resolver looks up those in later ones
+     * @param resolver resolves the host names in later updates
      */
     ClientConnections(ConfigValues values, Executor resolver) {
         this.values = values;
@@ -31,18 +31,17 @@ final class ClientConnections {
         resolve();
     }
 
-    /** What listeners count their connections with. */
     ConnectionQuota quota() {
         return quota;
     }
 
-    /** Other limits, as soon as the hosts in them are looked up. */
+    /** Applies new limits as soon as their host names are resolved. */
     void limit(ConfigValues newValues) {
         values = newValues;
         resolver.execute(this::resolve);
     }
 
-    /** Whoever comes last has the newest values. */
+    /** Reads the current values under the lock, so that the last call always applies the newest limits. */
     private synchronized void resolve() {
         ConfigValues newest = values;
         Map<InetAddress, Integer> ofAddress = new HashMap<>();

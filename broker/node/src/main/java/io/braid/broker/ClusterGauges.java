@@ -5,7 +5,7 @@ import io.braid.image.ClusterImage;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The cluster's health as gauges, counted once for each image that a scrape meets. Thread-safe. */
+/** Exposes the cluster's health as gauges, computed at most once per metadata image. Thread-safe. */
 final class ClusterGauges {
 
     private record Counted(long version, ClusterHealth health) {}

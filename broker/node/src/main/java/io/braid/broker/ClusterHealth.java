@@ -5,17 +5,17 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 
 /**
- * What an image says of the cluster's health. Immutable.
+ * The cluster's health according to one metadata image.
  *
- * @param brokers registered
- * @param fenced those of them that are down or not ready
- * @param offline shards without a leader
- * @param underReplicated shards of which not every replica is in sync
- * @param led shards that the broker that asks leads
+ * @param brokers the registered brokers
+ * @param fenced the registered brokers that are down or not ready
+ * @param offline the shards without a leader
+ * @param underReplicated the shards with a replica that is not in sync
+ * @param led the shards that this broker leads
  */
 record ClusterHealth(int brokers, int fenced, int shards, int offline, int underReplicated, int led) {
 
-    /** Counts in time proportional to brokers and shards. */
+    /** Runs in time proportional to the number of brokers and shards. */
     static ClusterHealth of(ClusterImage image, int brokerId) {
         int fenced = 0;
         for (BrokerImage broker : image.brokers()) {

@@ -40,17 +40,17 @@ final class ControllerRole implements AutoCloseable {
 
     private final CompletableFuture<Void> stopped;
 
-    /** @param stopped fails when the controller can no longer do its work */
+    /** @param stopped completes exceptionally after a fatal error in the controller */
     private ControllerRole(QuorumController controller, CompletableFuture<Void> stopped) {
         this.controller = controller;
         this.stopped = stopped;
     }
 
     /**
-     * Binds the listener, asks the other controllers if the directory is empty, and starts the voter; does not wait for a
-     * leader. Blocks.
+     * Binds the listener, queries the other controllers if the directory is empty, and starts the voter. Blocks, but
+     * does not wait for a leader election.
      *
-     * @param group event loops of the listener, apart from those of clients
+     * @param group the listener's event loops, which are separate from those for clients
      */
     static ControllerRole start(
             NodeConfig config,
@@ -79,7 +79,7 @@ final class ControllerRole implements AutoCloseable {
         return new ControllerRole(controller, stopped);
     }
 
-    /** Waits until there is a cluster, which the first leader makes if this is the first start of all. */
+    /** Waits until the cluster exists. On the very first start, the first elected leader creates it. */
     void awaitReady() throws IOException, InterruptedException {
         try {
             CompletableFuture.anyOf(controller.node().clustered(), stopped).get(READY_TIMEOUT_S, TimeUnit.SECONDS);
@@ -88,13 +88,13 @@ final class ControllerRole implements AutoCloseable {
                     "the metadata quorum did not start: " + e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
             throw new IOException(
-                    "no majority of controller.quorum.voters was there within " + READY_TIMEOUT_S
-                            + " s; start the others, and look whether they reach raft.listener",
+                    "no majority of controller.quorum.voters was available within " + READY_TIMEOUT_S
+                            + " s; start the other controllers and check that they can reach raft.listener",
                     e);
         }
     }
 
-    /** The broker's way to this controller without a socket. */
+    /** Returns an in-process channel from the broker to this controller. */
     ControllerChannel channel() {
         return controller.channel();
     }
@@ -103,7 +103,7 @@ final class ControllerRole implements AutoCloseable {
         return controller.address();
     }
 
-    /** The quorum as this controller sees it. */
+    /** Returns this controller's view of the quorum. */
     QuorumInfo info() {
         return controller.node().info();
     }
@@ -117,7 +117,7 @@ final class ControllerRole implements AutoCloseable {
         controller.close();
     }
 
-    /** The controllers that the configuration names; none if this one is alone. */
+    /** Returns the configured controllers; empty for a single-node quorum. */
     static List<ControllerImage> named(NodeConfig.Quorum quorum) {
         return quorum.voters().stream()
                 .map(v -> QuorumController.named(v.id(), v.host(), v.controllerPort(), v.raftPort()))

@@ -7,7 +7,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.image.ClusterImage;
 
-/** The limits of copying as they are now: those of the node's file, and over them what AlterConfigs has set. Immutable. */
+/** Computes the effective replica copy limits: dynamic broker configurations override the node's file. Immutable. */
 final class CopySettings {
     private final BrokerConfigs configs;
     private final int nodeId;

@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the node shares out the memory of its buffers. These shares together leave a fifth, which is the default for unsent
- * responses ({@link ClientMemory}). Immutable.
+ * Divides the node's direct memory into budgets. Together they leave one fifth, which is the default budget for unsent
+ * responses ({@link ClientMemory}).
  *
- * @param totalBytes what the JVM allows
- * @param requestBytes cap on requests of clients
- * @param fetchBytes records that are read for clients and not yet sent
- * @param followedBytes large answers of the leaders that this broker follows
- * @param replicationBytes cap on requests of other brokers
+ * @param totalBytes the JVM's direct memory limit
+ * @param requestBytes the budget for client requests
+ * @param fetchBytes the budget for records that were read for clients but not yet sent
+ * @param followedBytes the budget for large responses from the leaders that this broker follows
+ * @param replicationBytes the budget for requests from other brokers
  */
 record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long followedBytes, long replicationBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(DirectMemory.class);
@@ -27,7 +27,7 @@ record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long fo
     private static final int REPLICATION = 16;
     private static final long MOST_REPLICATION_BYTES = 64L << 20;
 
-    /** The shares of this process, with what the configuration says where that is less. */
+    /** Returns the budgets for this process. A configured value applies if it is below the default share. */
     static DirectMemory of(NodeConfig config) {
         return of(
                 PlatformDependent.maxDirectMemory(),
@@ -44,7 +44,7 @@ record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long fo
                 Math.min(MOST_REPLICATION_BYTES, totalBytes / REPLICATION));
     }
 
-    /** What all shares together may hold. */
+    /** Returns the most memory that all budgets can hold together. */
     long mostBytes() {
         return InFlightBytes.mostBytes(requestBytes)
                 + fetchBytes
@@ -52,7 +52,7 @@ record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long fo
                 + InFlightBytes.mostBytes(replicationBytes);
     }
 
-    /** Tells the shares, and which keys ask for more than there is. */
+    /** Logs the budgets, and warns about configured values that exceed them. */
     void log(ConfigValues config) {
         LOG.info(
                 "event=direct_memory bytes={} requests={} fetches={} followed={} replication={}",

@@ -34,7 +34,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Puts the HTTP interface together. Stateless. */
+/** Wires the REST API together. */
 final class HttpInterface {
     private static final int THREADS = 2;
 
@@ -71,7 +71,9 @@ final class HttpInterface {
         return routes;
     }
 
-    /** As the command line has it, which every release has beside the broker; "" without it. */
+    /**
+     * Returns the version from the command line's build properties, which every release includes, or an empty string.
+     */
     private static String version() {
         Properties build = new Properties();
         try (InputStream file = HttpInterface.class.getResourceAsStream("/io/braid/cli/build.properties")) {
@@ -85,7 +87,7 @@ final class HttpInterface {
         return version.startsWith("$") ? "" : version;
     }
 
-    /** Whoever has to show who he is to use Kafka's protocol has to do so here. */
+    /** Requires authentication for HTTP if the Kafka protocol requires it. */
     private static HttpLogin login(NodeConfig config, NodeHandlers handlers) {
         boolean secured = AccessConfig.of(config.values()).enabled();
         boolean openToOthers = false;
@@ -102,7 +104,7 @@ final class HttpInterface {
         return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
-    /** Hosts that the configuration knows this node by. */
+    /** Returns the host names that the configuration gives this node. */
     private static List<String> names(NodeConfig config) {
         NodeConfig.Listeners listeners = config.listeners();
         Stream<HostPort> told = Stream.concat(listeners.clients().stream(), listeners.advertised().stream())

@@ -15,10 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies each new image to the shards, in order, on a thread of its own: opening a log may wait for a disk.
+ * Applies each new metadata image to the shards in order. Uses a dedicated thread, because opening a log may block on
+ * disk.
  */
 final class ImageFollower implements AutoCloseable {
-    /** Hears of images once the shards have applied them; the change is empty for the first. Called by the one thread. */
+    /**
+     * Notified on the image thread after the shards have applied an image. The changes are empty for the first image.
+     */
     interface Listener {
         void applied(ClusterImage image, Optional<ImageChanges> changes);
     }
@@ -35,8 +38,8 @@ final class ImageFollower implements AutoCloseable {
     });
 
     /**
-     * @param first told of each image before the shards are, on the same thread
-     * @param listener told after them
+     * @param first receives each image before the shards do, on the same thread
+     * @param listener receives each image after the shards
      */
     ImageFollower(Shards shards, Consumer<ClusterImage> first, Listener listener) {
         this.shards = shards;
@@ -44,7 +47,7 @@ final class ImageFollower implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** The first image after the shards were recovered; waits until it is applied. */
+    /** Applies a complete image after the shards have recovered, and waits until it has taken effect. */
     void begin(ClusterImage image) throws InterruptedException {
         thread.execute(() -> {
             first.accept(image);
@@ -58,7 +61,7 @@ final class ImageFollower implements AutoCloseable {
         onThread(() -> {
             first.accept(after);
             ImageChanges changes = after.changesSince(before);
-            // A broker's incarnation, and whether it may be in sync, concern the shards it has replicas of.
+            // A broker's incarnation and ISR eligibility affect every shard that has a replica on it.
             if (!changes.shardsChanged().isEmpty() || !changes.brokersChanged().isEmpty()) {
                 shards.apply(after);
             }
@@ -78,7 +81,7 @@ final class ImageFollower implements AutoCloseable {
         }
     }
 
-    /** Waits until every image so far has been applied and the shards have taken it in. */
+    /** Waits until the shards have applied every image submitted so far. */
     void drain() throws InterruptedException {
         var done = thread.submit(() -> {});
         try {

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Requests that wait for a newer image, each for a bounded time, and only so many. Thread-safe. */
+/** Holds a bounded number of requests that wait for a newer metadata image, each with a timeout. Thread-safe. */
 final class ImageWaiters {
-    /** Beyond it nobody waits: the client gets its error at once, and tries again. */
+    /** Beyond this number, a request fails immediately and the client retries. */
     static final int MAX_WAITING = 10_000;
 
     private record Waiter(Predicate<ClusterImage> condition, CompletableFuture<Boolean> met) {}
@@ -40,7 +40,7 @@ final class ImageWaiters {
                     waiting.remove(waiter);
                     count.decrementAndGet();
                 });
-        onImage(newest.get()); // it may have come between the look and the queue
+        onImage(newest.get()); // an image may have arrived since the first check
         return answer;
     }
 

@@ -66,7 +66,7 @@ final class LedHighWatermarks implements HighWatermarks {
         this.shards = shards;
     }
 
-    /** Answers for this broker, whoever was asked for. */
+    /** Returns this broker's high watermarks, regardless of {@code brokerId}. */
     @Override
     public CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions) {
         ClusterImage now = image.get();

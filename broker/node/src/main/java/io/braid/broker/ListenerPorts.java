@@ -14,9 +14,9 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
- * The addresses that a node will listen on. All are tried before anything else starts, so that whoever has to change some hears of all of
- * them at once. Those of clients are kept until the node can answer: an open port is one that answers. Owned by the thread that starts and
- * stops the node.
+ * Reserves the addresses that a node will listen on. All are tried before anything else starts, so that one error lists
+ * every unusable address. Client ports stay reserved until the node can respond, so that an open port always responds.
+ * Owned by the thread that starts and stops the node.
  */
 final class ListenerPorts implements AutoCloseable {
     private final List<ReservedPort> clients = new ArrayList<>();
@@ -26,7 +26,10 @@ final class ListenerPorts implements AutoCloseable {
 
     private ListenerPorts() {}
 
-    /** @throws NodeStartException an address cannot be had; names each, with its key, and what to do */
+    /**
+     * @throws NodeStartException if an address is unavailable; the message lists each such address, its key and a
+     *     fix
+     */
     static ListenerPorts reserve(NodeConfig config) throws NodeStartException, IOException {
         ListenerPorts ports = new ListenerPorts();
         try {
@@ -39,11 +42,11 @@ final class ListenerPorts implements AutoCloseable {
             ports.close();
             throw e;
         }
-        closeAll(ports.others); // their listeners begin at once
+        closeAll(ports.others); // their listeners bind next
         return ports;
     }
 
-    /** Reserved for each of {@code listeners}, in their order. */
+    /** Returns the reserved port of each entry of {@code listeners}, in order. */
     List<ReservedPort> clients() {
         return clients;
     }
@@ -71,7 +74,7 @@ final class ListenerPorts implements AutoCloseable {
         take(key, address, address, others);
     }
 
-    /** @param value of the key, as it is shown */
+    /** @param value the key's value, for the error message */
     private void take(ConfigKey<?> key, Object value, HostPort address, List<ReservedPort> into) {
         try {
             into.add(ReservedPort.of(address.toBind()));
@@ -94,14 +97,16 @@ final class ListenerPorts implements AutoCloseable {
 
     private String remedy(NodeConfig config) {
         if (!inUse) {
-            return "listen on addresses of this machine, and name others that lead there in advertised.listeners";
+            return "bind to a local address and put the external address in advertised.listeners";
         }
         return config.quorum().voters().isEmpty()
-                ? "port 0 picks a free one: " + freePorts(config)
-                : "set addresses that are free, and tell the other nodes where they are in controller.quorum.voters";
+                ? "use port 0 to pick a free port: " + freePorts(config)
+                : "choose free addresses and update controller.quorum.voters on all nodes";
     }
 
-    /** The options that let another node of this configuration run on the same machine, beside a directory of its own. */
+    /**
+     * Returns the options that let a second node with this configuration and its own directory run on the same machine.
+     */
     static String freePorts(NodeConfig config) {
         NodeConfig.Listeners listeners = config.listeners();
         StringJoiner options = new StringJoiner(" ");
@@ -129,7 +134,7 @@ final class ListenerPorts implements AutoCloseable {
         }
     }
 
-    /** Gives up what no listener has taken over. */
+    /** Releases the ports that no listener has taken over. */
     @Override
     public void close() throws IOException {
         closeAll(others);

@@ -12,8 +12,8 @@ import io.braid.broker.shard.LogDirectories;
 import io.braid.image.ClusterImage;
 
 /**
- * Tells the parts of a broker their settings when AlterConfigs has changed what the node's file says. Used by the thread that hears of
- * images. What topics inherit is read with their own settings, what is copied from leaders by {@link CopySettings}.
+ * Applies dynamic broker configurations to the broker's components. Used by the thread that applies metadata images.
+ * Topic defaults are resolved with each topic's configuration instead, and replica copy limits by {@link CopySettings}.
  */
 final class LiveSettings {
     private final BrokerConfigs configs;

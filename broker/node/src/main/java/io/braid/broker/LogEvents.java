@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes what happens in the logs to the node's log, where it is of the life cycle, and counts it. Thread-safe. */
+/** Logs the life cycle events of the shared logs and forwards all events to the metrics. Thread-safe. */
 final class LogEvents implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger(LogEvents.class);
 

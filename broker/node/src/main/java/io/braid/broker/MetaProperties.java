@@ -10,7 +10,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * {@code meta.properties} of a data directory: whose it is. Written whole: a new file, forced, renamed over the old one.
+ * A data directory's {@code meta.properties}, which identifies its node and cluster. The file is replaced atomically:
+ * write a new file, fsync, rename.
  *
  * <p>Owned by the thread that starts and stops the node.
  */
@@ -32,26 +33,27 @@ final class MetaProperties {
     }
 
     /**
-     * Reads the file of a directory, or begins a new one.
+     * Reads the file of a directory, or prepares a new one.
      *
-     * @throws NodeStartException the directory belongs to another node, or the file is of an unknown version
+     * @throws NodeStartException if the directory belongs to another node or the file has an unknown version
      */
     static MetaProperties open(Path directory, int nodeId) throws NodeStartException, IOException {
         Path file = directory.resolve(FILE_NAME);
         Properties properties = new Properties();
         if (Files.exists(file)) {
             properties = CheckedProperties.read(file)
-                    .orElseThrow(() -> new NodeStartException(file + " is damaged: restore it, or remove it if the"
-                            + " directory is surely that of node.id=" + nodeId));
+                    .orElseThrow(() -> new NodeStartException(file
+                            + " is corrupt; restore it, or delete it if you are sure that the directory belongs to node.id="
+                            + nodeId));
             String version = properties.getProperty(VERSION, "");
             if (!version.equals(CURRENT_VERSION)) {
-                throw new NodeStartException(
-                        file + " is of version \"" + version + "\", this node reads " + CURRENT_VERSION);
+                throw new NodeStartException(file + " has version \"" + version
+                        + "\", but this node supports only version " + CURRENT_VERSION);
             }
             String owner = properties.getProperty(NODE_ID, "");
             if (!owner.equals(Integer.toString(nodeId))) {
-                throw new NodeStartException(directory + " belongs to node.id=" + owner + ", this node has node.id="
-                        + nodeId + "; set that id, or another log.dirs");
+                throw new NodeStartException(directory + " belongs to node.id=" + owner + ", but this node has node.id="
+                        + nodeId + "; correct node.id or log.dirs");
             }
         }
         properties.setProperty(VERSION, CURRENT_VERSION);
@@ -63,7 +65,7 @@ final class MetaProperties {
         return Optional.ofNullable(properties.getProperty(CLUSTER_ID));
     }
 
-    /** Broker epoch of the last registration, or -1. */
+    /** Returns the broker epoch of the last registration, or -1. */
     long brokerEpoch() {
         try {
             return Long.parseLong(properties.getProperty(BROKER_EPOCH, "-1"));
@@ -72,7 +74,7 @@ final class MetaProperties {
         }
     }
 
-    /** Notes what the node belongs to; durable on return. */
+    /** Durably records the cluster id and the broker epoch. */
     void save(String clusterId, long brokerEpoch) throws IOException {
         properties.setProperty(CLUSTER_ID, clusterId);
         properties.setProperty(BROKER_EPOCH, Long.toString(brokerEpoch));

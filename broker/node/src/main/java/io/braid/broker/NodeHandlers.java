@@ -75,11 +75,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Makes the handlers of all requests and the thread pools they share. Thread-safe once made. */
+/** Creates the handlers of all client requests and their shared thread pools. Thread-safe after construction. */
 final class NodeHandlers implements AutoCloseable {
     private static final int LONGEST_FETCH_WAIT_MS = 5 * 60_000;
 
-    /** Asks a controller what it knows of the quorum. */
+    /** Requests the state of the quorum from a controller. */
     @FunctionalInterface
     interface Quorum {
         CompletableFuture<QuorumInfo> info();
@@ -283,7 +283,10 @@ final class NodeHandlers implements AutoCloseable {
         return table;
     }
 
-    /** Where the requests of clients go in: whatever stands before the table lets them through to it. */
+    /**
+     * Returns the handler for client requests: response limits, listing queue, audit and quotas, followed by the
+     * handler table.
+     */
     RequestHandler entrance() {
         return responses.before(new ListingQueue(new ChangeAudit(throttle)));
     }
@@ -312,7 +315,6 @@ final class NodeHandlers implements AutoCloseable {
         return logins.passwords();
     }
 
-    /** The names of all topics. */
     SortedTopicNames names() {
         return names;
     }
@@ -329,17 +331,17 @@ final class NodeHandlers implements AutoCloseable {
         return transactions;
     }
 
-    /** Groups and transactions need each other; nobody asks before both are there. */
+    /** Breaks the construction cycle between groups and transactions. It is not called before both exist. */
     private CompletableFuture<Joined> join(Join request) {
         return transactions.join(request);
     }
 
-    /** A few threads for what would hold up others. */
+    /** Returns a small pool for work that would stall an event loop. */
     Executor background() {
         return background;
     }
 
-    /** Another number of threads for what may have to wait for the disk. */
+    /** Resizes the pool for reads that may block on disk. */
     void resizeReaders(int threads) {
         if (threads > readers.getMaximumPoolSize()) {
             readers.setMaximumPoolSize(threads);
@@ -354,12 +356,12 @@ final class NodeHandlers implements AutoCloseable {
         return watch.waiting();
     }
 
-    /** Nothing waits any more for the metadata to change: the node stops. */
+    /** Ends all metadata watches during shutdown. */
     void stopWatches() {
         watch.stop();
     }
 
-    /** Has a client's fetch answered with what there is; on the event loop of its connection. */
+    /** Makes a client's waiting fetch respond immediately. Call on the event loop of its connection. */
     void endFetchWait(ConnectionState client) {
         fetch.endWait(client);
     }
@@ -392,7 +394,7 @@ final class NodeHandlers implements AutoCloseable {
         logins.close();
     }
 
-    /** A fixed pool; its queue is bounded by the requests that connections may have in flight. */
+    /** Creates a fixed pool. The limit on in-flight requests per connection bounds its queue. */
     private static ThreadPoolExecutor pool(String name, int threads) {
         AtomicInteger count = new AtomicInteger();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(

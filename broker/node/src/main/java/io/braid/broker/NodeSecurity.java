@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is asked of those who connect to a node. Thread-safe.
+ * The TLS and authentication settings of a node's listeners. Thread-safe.
  *
- * @param cluster among nodes
- * @param clients for each of {@code listeners}, in their order
- * @param admin for {@code admin.listener}
- * @param users for a cluster that has none
+ * @param cluster the settings for connections between nodes
+ * @param clients the settings for each entry of {@code listeners}, in order
+ * @param admin the settings for {@code admin.listener}
+ * @param users the users to create in a cluster that has none
  */
 record NodeSecurity(ClusterTls cluster, List<ListenerSecurity> clients, ListenerSecurity admin, InitialUsers users) {
 
@@ -29,10 +29,10 @@ record NodeSecurity(ClusterTls cluster, List<ListenerSecurity> clients, Listener
     }
 
     /**
-     * Reads all certificates that the configuration names.
+     * Loads all configured certificates.
      *
-     * @param files reads them again when they change
-     * @throws IOException with one line for the first that cannot be used
+     * @param files reloads certificates when they change
+     * @throws IOException with a one-line message about the first unusable certificate
      */
     static NodeSecurity of(NodeConfig config, CertificateFiles files) throws IOException {
         List<ListenerSecurity> clients = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.braid.broker;
 
-/** A node cannot start; the message is one line that says why. */
+/** Thrown when a node cannot start. The message gives the reason in one line. */
 public final class NodeStartException extends Exception {
     private static final long serialVersionUID = 1L;
 

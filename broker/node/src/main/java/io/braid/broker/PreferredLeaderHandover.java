@@ -38,7 +38,7 @@ final class PreferredLeaderHandover implements Runnable {
     private int atOnce;
     private long beginNs;
 
-    /** @param patienceMs that something has to be due for */
+    /** @param patienceMs how long a handover must have been due before it starts */
     PreferredLeaderHandover(int self, long patienceMs, MetadataSource metadata, Shards shards, LongSupplier nanoTime) {
         this.self = self;
         this.patienceNs = TimeUnit.MILLISECONDS.toNanos(patienceMs);
@@ -72,7 +72,7 @@ final class PreferredLeaderHandover implements Runnable {
                 .whenComplete((done, failure) -> busy = false);
     }
 
-    /** Those that keep the fewest clients waiting. */
+    /** Returns the shards whose pause delays the fewest clients. */
     static List<Integer> leastWritten(Set<Integer> due, List<ShardStatus> statuses, int most) {
         return statuses.stream()
                 .filter(shard -> due.contains(shard.shardId()))
@@ -92,7 +92,7 @@ final class PreferredLeaderHandover implements Runnable {
                 });
     }
 
-    /** Those that have another leader now: they take no appends until the news of it is here. */
+    /** Returns the shards that have a new leader. They stay paused until the metadata update arrives. */
     private CompletableFuture<List<Integer>> elect(List<Integer> quiet) {
         if (quiet.isEmpty()) {
             return CompletableFuture.completedFuture(quiet);

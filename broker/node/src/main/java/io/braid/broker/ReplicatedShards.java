@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shards of this broker as replication sees them. Thread-safe. */
+/** Adapts this broker's shards to the interfaces that replication uses. Thread-safe. */
 final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSource.Logs, SnapshotTarget {
     private final Shards shards;
     private final ShardReplication replication;
@@ -56,7 +56,7 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
     @Override
     public void snapshot(int shardId, SnapshotSource.Found found) {
         if (!shards.inspect(shardId, log -> snapshot(log, found))) {
-            found.failed(Errors.NOT_LEADER_OR_FOLLOWER, "the shard is not here");
+            found.failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not host the shard");
         }
     }
 

@@ -33,18 +33,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The network of replication in this process: the inter-broker listener, and the links to the leaders this broker follows.
- * Owned by the thread that starts and stops the node.
+ * The network side of replication: the inter-broker listener, and the connections to the leaders that this broker
+ * follows. Owned by the thread that starts and stops the node.
  */
 final class ReplicationRole implements AutoCloseable {
     private static final long EXPIRY_INTERVAL_MS = 5000;
     private static final int READER_THREADS = 2;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
-    private static final int MAX_CLIENT_BYTES = 1 << 20; // its client id and its names
+    private static final int MAX_CLIENT_BYTES = 1 << 20; // a forwarded client's id and names
     private static final int MAX_REQUESTS_IN_FLIGHT = 64;
     private static final int MAX_UNSENT_BYTES = 64 << 20; // acks must be read while entries drain
-    private static final Duration CLOSE_TIMEOUT =
-            Duration.ZERO; // followers wait for news, and will ask again elsewhere
+    private static final Duration CLOSE_TIMEOUT = Duration.ZERO; // waiting followers retry at the new leader
 
     private final NodeConfig config;
     private final CopySettings copying;
@@ -116,7 +115,7 @@ final class ReplicationRole implements AutoCloseable {
                 network);
     }
 
-    /** What the largest request of a client takes here, with who the client is. */
+    /** Returns the size of a forwarded client request, including the client's identity. */
     private static int enclosing(int requestBytes) {
         return (int) Math.min(Integer.MAX_VALUE, (long) requestBytes + MAX_CLIENT_BYTES);
     }
@@ -125,7 +124,7 @@ final class ReplicationRole implements AutoCloseable {
         return server.localAddress();
     }
 
-    /** What the other brokers are told. */
+    /** Returns the endpoint that this broker advertises to other brokers. */
     Endpoint endpoint() {
         HostPort told = config.listeners().interBrokerAdvertised();
         return new Endpoint(
@@ -134,22 +133,22 @@ final class ReplicationRole implements AutoCloseable {
                 told.port() == 0 ? address().getPort() : told.port());
     }
 
-    /** High watermarks at the other brokers. */
+    /** Returns the source of other brokers' high watermarks. */
     HighWatermarks peers() {
         return peers;
     }
 
-    /** Told whom to follow. */
+    /** Returns the listener that the shards notify of the leaders to follow. */
     FollowListener followed() {
         return links;
     }
 
-    /** Serves followers from now on. */
+    /** Starts to serve requests from other brokers. */
     void open() {
         gate.open(handler);
     }
 
-    /** On the thread that applies images, before the shards hear of it. */
+    /** Called on the thread that applies images, before the shards receive the image. */
     void onImage(ClusterImage image) {
         handler.onImage(image);
         links.onImage(image);
@@ -165,7 +164,7 @@ final class ReplicationRole implements AutoCloseable {
         scheduler.every(EXPIRY_INTERVAL_MS, handler::expire);
     }
 
-    /** Stops to follow and to serve; what is in flight is dropped. Nothing may be told to {@link #followed} afterwards. */
+    /** Stops following and serving, and drops requests in flight. {@link #followed} must not be notified afterward. */
     @Override
     public void close() {
         links.close();
@@ -174,7 +173,10 @@ final class ReplicationRole implements AutoCloseable {
         readers.shutdown();
     }
 
-    /** Shards hear of new leaders until they are closed, and then answer followers whose connections are gone: that is dropped. */
+    /**
+     * The pool discards tasks after shutdown, because shards may still respond to followers whose connections are
+     * closed.
+     */
     private static ExecutorService readers() {
         AtomicInteger count = new AtomicInteger();
         return new ThreadPoolExecutor(

@@ -5,11 +5,11 @@ import io.braid.image.ClusterImage;
 import io.braid.quorum.BrokerSession;
 import java.util.concurrent.CompletableFuture;
 
-/** The broker's session with the quorum as replication sees it. Thread-safe. */
+/** Adapts the broker's controller session to the interface that replication uses. Thread-safe. */
 final class SessionMembership implements ClusterView {
     private volatile BrokerSession session;
 
-    /** Once, before the first image is followed. */
+    /** Call once, before the first image is applied. */
     void bind(BrokerSession to) {
         session = to;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The broker's session with the quorum as handlers see it. Thread-safe. */
+/** Adapts the broker's controller session to the interface that request handlers use. Thread-safe. */
 final class SessionMetadata implements MetadataSource {
     private final CommandMetrics metrics;
     private final ImageWaiters waiters = new ImageWaiters(this::image);
@@ -24,7 +24,7 @@ final class SessionMetadata implements MetadataSource {
         this.metrics = metrics;
     }
 
-    /** Once, before the first request is served. */
+    /** Call once, before the first request is served. */
     void bind(BrokerSession to) {
         session = to;
         to.onImage((before, after) -> {

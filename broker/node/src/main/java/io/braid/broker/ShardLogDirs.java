@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What DescribeLogDirs tells of this broker's shards. Thread-safe. */
+/** Describes this broker's log directories and partition sizes for DescribeLogDirs. Thread-safe. */
 final class ShardLogDirs implements LogDirs {
     private final LogDirectories directories;
     private final Shards shards;

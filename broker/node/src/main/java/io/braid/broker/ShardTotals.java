@@ -6,9 +6,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.log.SharedLog;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Sums over all shards for the gauges: asked for now and then on the shards' own threads, read by scrapes. Thread-safe.
- */
+/** Totals across all shards, computed periodically on the shard threads and exposed as gauges. Thread-safe. */
 final class ShardTotals {
     private static final long INTERVAL_MS = 5000;
 
@@ -46,12 +44,12 @@ final class ShardTotals {
         return most[0];
     }
 
-    /** The heap of the producers' sequence numbers, as of the last refresh. */
+    /** Returns the heap usage of producer state as of the last refresh. */
     long producerBytes() {
         return producerBytes.get();
     }
 
-    /** Asks every shard; the sums are there a moment later. */
+    /** Queries every shard. The totals are updated asynchronously. */
     private void refresh() {
         shards.total(log -> log.sizeBytes(), logBytes::set);
         shards.total(log -> log.partitions().size(), count -> {

@@ -8,11 +8,14 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Says in one line why a node did not start. Stateless. */
+/** Formats one-line explanations of startup failures. */
 final class StartFailure {
     private StartFailure() {}
 
-    /** The first line of a message; the exceptions of files say what is wrong by their class only. */
+    /**
+     * Returns the first line of the message. For a file system exception, the class may be the only indication of the
+     * cause.
+     */
     static String reason(Throwable failure) {
         String message = Optional.ofNullable(failure.getMessage()).orElse("");
         if (failure instanceof FileSystemException file) {
@@ -35,7 +38,7 @@ final class StartFailure {
                 .orElseGet(() -> failure.getClass().getSimpleName());
     }
 
-    /** With the key that names a directory. */
+    /** Explains why a directory is unusable, including the key that configures it. */
     static String unusable(ConfigKey<?> key, Path directory, Throwable failure) {
         return key.name() + "=" + directory + " cannot be used: " + reason(failure);
     }

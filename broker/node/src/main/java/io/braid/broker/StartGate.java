@@ -6,8 +6,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Holds the requests that come in the moment between a listener's start and that in which the node can answer: the listener must be there
- * before others are told of it. How many are held is bounded by the network's caps. Thread-safe.
+ * Holds the requests that arrive after a listener is bound but before the node can respond. A listener must be bound
+ * before it is advertised. The network layer's in-flight limits bound the number of held requests. Thread-safe.
  */
 final class StartGate implements RequestHandler {
     private final Queue<RequestContext> held = new ConcurrentLinkedQueue<>();
@@ -26,7 +26,7 @@ final class StartGate implements RequestHandler {
         }
     }
 
-    /** Lets all requests through, those that waited first. */
+    /** Passes the held requests, and all later ones, to the handler. */
     void open(RequestHandler handler) {
         open = handler;
         release();

@@ -8,14 +8,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits the sum of all state that clients make a node keep. Each kind has a budget of its own, which shrinks when the other
- * kinds leave less than that. Thread-safe.
+ * Limits the total heap for all state that clients make a node keep. Each kind of state has its own budget, which
+ * shrinks when the other kinds leave less than that. Thread-safe.
  */
 final class StateMemory {
-    /** Each kind keeps this part of its own budget, so that one kind cannot block the others entirely. */
+    /** The fraction of its budget that each kind always keeps, so that one kind cannot starve the others. */
     private static final double GUARANTEED = 0.1;
 
-    /** The kinds of state. */
     enum Kind {
         METADATA,
         PARTITIONS,

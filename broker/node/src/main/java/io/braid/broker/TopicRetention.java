@@ -8,7 +8,7 @@ import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
 import org.apache.kafka.common.Uuid;
 
-/** The retention of topics as one image has it. Immutable. */
+/** Resolves the retention settings of topics from one metadata image. Immutable. */
 final class TopicRetention implements RetentionPolicy {
     private final ClusterImage image;
     private final TopicSettingsCache settings;

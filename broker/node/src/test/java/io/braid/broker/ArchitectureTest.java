@@ -30,7 +30,9 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 
-/** The arrows between the modules, and the purity of the parts that decide (docs/internals/architecture.md). */
+/**
+ * Checks the dependencies between packages and the purity of the deterministic cores (docs/internals/architecture.md).
+ */
 @AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -39,7 +41,10 @@ class ArchitectureTest {
     private static final String[] CONTROLLER = {"io.braid.image..", "io.braid.controller..", "io.braid.quorum.."};
     private static final String BROKER = "io.braid.broker..";
 
-    /** The packages of the log from the bottom up. Each uses only those of the rows before it; so there is no circle. */
+    /**
+     * The packages of log-storage from the bottom up. Each uses only packages from earlier rows, which rules out
+     * cycles.
+     */
     private static final List<List<String>> LOG_LAYERS = List.of(
             List.of("config", "rows", "disk"),
             List.of("table", "files"),
@@ -52,7 +57,7 @@ class ArchitectureTest {
             List.of("recovery", "copy"),
             List.of("inspect", ""));
 
-    /** What other modules do not see of it. */
+    /** The packages of log-storage that other modules must not use. */
     private static final String[] LOG_INTERNALS = {
         "io.braid.log.rows..",
         "io.braid.log.files..",
@@ -64,7 +69,7 @@ class ArchitectureTest {
         "io.braid.log.recovery.."
     };
 
-    /** What is around the cores of coordinators: threads, futures, the log. */
+    /** The classes that connect the coordinator cores to threads, futures and the log. */
     private static final Set<String> COORDINATOR_SHELLS = Set.of(
             "CoordinatorPartition",
             "CoordinatorPartitions",
@@ -87,7 +92,7 @@ class ArchitectureTest {
             "java.util.UUID.randomUUID",
             "org.apache.kafka.common.Uuid.randomUuid");
 
-    /** What these packages read from and write to disk. */
+    /** The classes in core packages that read and write files. */
     private static final Set<String> FILE_FORMATS = Set.of(
             "Checkpoint",
             "CheckpointReader",
@@ -113,7 +118,7 @@ class ArchitectureTest {
             .as("cores");
 
     private static final DescribedPredicate<JavaClass> CORE_WITHOUT_FILES =
-            CORE.and(not(named(FILE_FORMATS))).as("cores that are no file format");
+            CORE.and(not(named(FILE_FORMATS))).as("cores other than file formats");
 
     private static DescribedPredicate<JavaClass> named(Set<String> outermost) {
         return DescribedPredicate.describe("named " + outermost, c -> {
@@ -125,9 +130,9 @@ class ArchitectureTest {
         });
     }
 
-    // ---- arrows
+    // ---- dependencies
 
-    /** Each pool keeps memory that the others cannot have. */
+    /** Each additional pool would retain memory that the others cannot use. */
     @ArchTest
     static final ArchRule thereIsOnePoolOfBuffers = noClasses()
             .should()
@@ -137,21 +142,21 @@ class ArchitectureTest {
             .areAssignableTo(UnpooledByteBufAllocator.class);
 
     @ArchTest
-    static final ArchRule protocolKnowsNoOtherModule = noClasses()
+    static final ArchRule protocolDependsOnNoOtherModule = noClasses()
             .that()
             .resideInAPackage(PROTOCOL)
             .should()
             .dependOnClassesThat(resideInAnyPackage(LOG, BROKER).or(resideInAnyPackage(CONTROLLER)));
 
     @ArchTest
-    static final ArchRule logStorageKnowsProtocolOnly = noClasses()
+    static final ArchRule logStorageDependsOnlyOnProtocol = noClasses()
             .that()
             .resideInAPackage(LOG)
             .should()
             .dependOnClassesThat(resideInAnyPackage(BROKER).or(resideInAnyPackage(CONTROLLER)));
 
     @ArchTest
-    static void packagesOfTheLogUseThoseBelow(JavaClasses classes) {
+    static void logPackagesUseOnlyLowerLayers(JavaClasses classes) {
         List<String> above = new ArrayList<>();
         LOG_LAYERS.forEach(layer -> layer.forEach(name -> above.add(logPackage(name))));
         classes()
@@ -181,7 +186,7 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule othersSeeNoInternalsOfTheLog = noClasses()
+    static final ArchRule otherModulesDoNotUseLogInternals = noClasses()
             .that()
             .resideOutsideOfPackage(LOG)
             .should()
@@ -189,7 +194,7 @@ class ArchitectureTest {
             .resideInAnyPackage(LOG_INTERNALS);
 
     @ArchTest
-    static final ArchRule controllerQuorumDoesNotKnowTheBroker = noClasses()
+    static final ArchRule controllerQuorumDoesNotDependOnTheBroker = noClasses()
             .that()
             .resideInAnyPackage(CONTROLLER)
             .should()
@@ -197,7 +202,7 @@ class ArchitectureTest {
             .resideInAPackage(BROKER);
 
     @ArchTest
-    static final ArchRule imageKnowsNeitherDecisionsNorConsensus = noClasses()
+    static final ArchRule imageDependsOnNeitherControllerNorQuorum = noClasses()
             .that()
             .resideInAPackage("io.braid.image..")
             .should()
@@ -205,7 +210,7 @@ class ArchitectureTest {
             .resideInAnyPackage("io.braid.controller..", "io.braid.quorum..");
 
     @ArchTest
-    static final ArchRule decisionsKnowNoConsensus = noClasses()
+    static final ArchRule controllerDoesNotDependOnConsensus = noClasses()
             .that()
             .resideInAPackage("io.braid.controller..")
             .should()
@@ -234,7 +239,7 @@ class ArchitectureTest {
                     PROTOCOL, LOG, CONTROLLER[0], CONTROLLER[1], CONTROLLER[2], BROKER));
 
     @ArchTest
-    static final ArchRule replicasOfShardsKnowNothingAroundThem = noClasses()
+    static final ArchRule replicasDoNotDependOnTheRestOfTheBroker = noClasses()
             .that()
             .resideInAPackage("io.braid.broker.shard.replica..")
             .should()
@@ -250,14 +255,14 @@ class ArchitectureTest {
     // ---- purity
 
     @ArchTest
-    static final ArchRule coresKnowNoClockAndNoChance = noClasses()
+    static final ArchRule coresUseNoClockOrRandomSource = noClasses()
             .that(CORE)
             .should()
             .accessTargetWhere(
                     DescribedPredicate.describe("reads a clock or a random source", ArchitectureTest::isImpure));
 
     @ArchTest
-    static final ArchRule coresKnowNoThreadAndNoSocket = noClasses()
+    static final ArchRule coresUseNoThreadsOrSockets = noClasses()
             .that(CORE)
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.net..", "io.netty.channel..", "java.util.concurrent.locks..")
@@ -267,7 +272,7 @@ class ArchitectureTest {
                     .as("threads, locks, sockets"));
 
     @ArchTest
-    static final ArchRule coresKnowNoFiles = noClasses()
+    static final ArchRule coresUseNoFiles = noClasses()
             .that(CORE_WITHOUT_FILES)
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.nio.file..", "java.nio.channels..")

@@ -36,19 +36,19 @@ class ClusterHealthTest {
     }
 
     @Test
-    void shardsAndBrokersAreCountedByWhatIsWrongWithThem() {
+    void countsFencedBrokersAndUnhealthyShards() {
         ClusterImage image = image(
-                shard(0, 1, 1, 2, 3), // all is well
-                shard(1, 1, 1, 2), // a replica is behind
-                shard(2, 2, 2), // two are
-                shard(3, ShardImage.NO_LEADER, 3)); // its last one is down
+                shard(0, 1, 1, 2, 3), // healthy
+                shard(1, 1, 1, 2), // one replica is out of sync
+                shard(2, 2, 2), // two replicas are out of sync
+                shard(3, ShardImage.NO_LEADER, 3)); // the last in-sync replica is down
 
         assertThat(ClusterHealth.of(image, 1)).isEqualTo(new ClusterHealth(3, 1, 4, 1, 3, 2));
         assertThat(ClusterHealth.of(image, 2).led()).isEqualTo(1);
     }
 
     @Test
-    void emptyImageHasNothingWrong() {
+    void emptyImageIsHealthy() {
         assertThat(ClusterHealth.of(ClusterImage.EMPTY, 1)).isEqualTo(new ClusterHealth(0, 0, 0, 0, 0, 0));
     }
 }

@@ -11,7 +11,7 @@ class DirectMemoryTest {
 
     @ParameterizedTest
     @ValueSource(longs = {16, 64, 384, 512, 1024, 3000, 64 << 10})
-    void allSharesTogetherLeaveAFifthWhateverIsConfigured(long mib) {
+    void budgetsLeaveAFifthRegardlessOfConfiguration(long mib) {
         long total = mib * MIB;
         DirectMemory most = DirectMemory.of(total, Long.MAX_VALUE, Long.MAX_VALUE);
         assertThat(most.mostBytes()).isLessThanOrEqualTo(total / 5 * 4);
@@ -19,7 +19,7 @@ class DirectMemoryTest {
     }
 
     @Test
-    void whatIsConfiguredIsTakenWhereItIsLess() {
+    void lowerConfiguredValueApplies() {
         DirectMemory less = DirectMemory.of(1024 * MIB, 5 * MIB, 3 * MIB);
         assertThat(less.requestBytes()).isEqualTo(5 * MIB);
         assertThat(less.fetchBytes()).isEqualTo(3 * MIB);

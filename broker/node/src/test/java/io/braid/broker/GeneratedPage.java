@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A page under docs/ that is generated: compared with what is there, or written with -Dbraid.docs.update=true. */
+/** Compares a generated page with the file under docs/, or rewrites the file with -Dbraid.docs.update=true. */
 public final class GeneratedPage {
 
     private GeneratedPage() {}
@@ -18,7 +18,7 @@ public final class GeneratedPage {
             Files.writeString(page, text);
         }
         assertThat(Files.exists(page) ? Files.readString(page) : "")
-                .as("docs/%s is stale: its head says how to regenerate it", name)
+                .as("docs/%s is stale; its header explains how to regenerate it", name)
                 .isEqualTo(text);
     }
 }

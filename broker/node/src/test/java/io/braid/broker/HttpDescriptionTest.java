@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The OpenAPI file names each route with its parameters, and no other. */
+/** Checks that the OpenAPI file lists exactly the implemented routes and their parameters. */
 class HttpDescriptionTest {
     private static final Set<String> METHODS = Set.of("get", "post", "patch", "put", "delete");
 
     @Test
-    void descriptionAndRoutesAreTheSame() throws IOException {
+    void descriptionMatchesTheRoutes() throws IOException {
         Map<String, Set<String>> routes = new TreeMap<>();
         for (Route route : HttpInterface.routes(new Cluster(1, null, null, null), null, null)) {
             routes.put(
@@ -41,7 +41,7 @@ class HttpDescriptionTest {
     }
 
     @Test
-    void variablesOfPathsAreDescribedAndReferencesLeadSomewhere() throws IOException {
+    void pathVariablesAreDescribedAndReferencesResolve() throws IOException {
         JsonNode description = new ObjectMapper().readTree(Description.read());
         description.get("paths").properties().forEach(path -> {
             Set<String> variables = new TreeSet<>();

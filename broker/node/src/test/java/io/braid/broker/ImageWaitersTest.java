@@ -19,14 +19,14 @@ class ImageWaitersTest {
     }
 
     @Test
-    void whatHoldsAlreadyIsNotWaitedFor() {
+    void satisfiedConditionCompletesImmediately() {
         assertThat(waiters.await(image -> true, 1000)).isCompletedWithValue(true);
         assertThat(waiters.await(image -> false, 0)).isCompletedWithValue(false);
         assertThat(waiters.waiting()).isZero();
     }
 
     @Test
-    void theFirstImageThatFitsEndsTheWait() {
+    void firstMatchingImageEndsTheWait() {
         CompletableFuture<Boolean> third = waiters.await(image -> image.version() >= 3, 60_000);
         CompletableFuture<Boolean> fifth = waiters.await(image -> image.version() >= 5, 60_000);
         advance(2);
@@ -40,7 +40,7 @@ class ImageWaitersTest {
     }
 
     @Test
-    void aWaitEndsWithoutAnImageToo() throws Exception {
+    void waitTimesOutWithoutAnImage() throws Exception {
         assertThat(waiters.await(image -> false, 1).get(10, TimeUnit.SECONDS)).isFalse();
         assertThat(waiters.waiting()).isZero();
     }

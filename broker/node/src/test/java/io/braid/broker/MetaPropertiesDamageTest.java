@@ -14,7 +14,7 @@ class MetaPropertiesDamageTest {
     Path directory;
 
     @Test
-    void everyFlippedBitIsRefusedOrWithoutConsequence() throws Exception {
+    void everyFlippedBitIsRejectedOrHarmless() throws Exception {
         MetaProperties.open(directory, 7).save("some-cluster", 42);
         Path file = directory.resolve(MetaProperties.FILE_NAME);
         byte[] whole = Files.readAllBytes(file);
@@ -33,7 +33,7 @@ class MetaPropertiesDamageTest {
     }
 
     @Test
-    void aFileOfAnOlderVersionHasNoChecksum() throws Exception {
+    void olderFileWithoutChecksumIsAccepted() throws Exception {
         Path file = directory.resolve(MetaProperties.FILE_NAME);
         Files.writeString(
                 file, "#a comment\nversion=1\nnode.id=7\ncluster.id=c\nbroker.epoch=3\n", StandardCharsets.ISO_8859_1);
@@ -43,7 +43,7 @@ class MetaPropertiesDamageTest {
     }
 
     @Test
-    void anEmptiedFileIsRefusedByName() throws Exception {
+    void emptyFileIsRejectedWithItsName() throws Exception {
         Path file = directory.resolve(MetaProperties.FILE_NAME);
         Files.createFile(file);
 

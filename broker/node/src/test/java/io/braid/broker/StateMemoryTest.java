@@ -12,7 +12,7 @@ class StateMemoryTest {
 
     @ParameterizedTest
     @CsvSource({
-        // metadata, fetch sessions, partitions, and the limit of partitions, on a heap of 1,000 bytes
+        // Columns: metadata, fetch sessions, partitions, and the partitions' limit, with a heap of 1,000 bytes.
         "0, 0, 0, 500",
         "200, 0, 499, 500",
         "400, 0, 0, 300",

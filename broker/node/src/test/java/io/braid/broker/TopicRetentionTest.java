@@ -27,7 +27,7 @@ class TopicRetentionTest {
     }
 
     @Test
-    void tellsOfManyTopicsWhatItTellsOfEach() throws ConfigException {
+    void bulkLookupMatchesSingleLookups() throws ConfigException {
         Uuid[] topics = {new Uuid(1, 1), new Uuid(1, 2), new Uuid(1, 3), new Uuid(1, 4)};
         ClusterImage image = ClusterImage.EMPTY.apply(
                 1,

@@ -3,13 +3,14 @@ package io.braid.broker.fetch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory that records take which were read for fetches and are not sent yet, of all connections together.
+ * Limits the memory of records that were read for fetches but not yet sent, across all connections.
  *
- * <p>When it is used up, for example by clients that do not read their sockets, answers get small; nobody waits for another
- * client. A connection that has not read its earlier responses then gets no more records. Thread-safe.
+ * <p>When the budget is exhausted, for example by clients that do not read their sockets, responses become small; no
+ * client waits for another. A connection that has not read its earlier responses then gets no more records.
+ * Thread-safe.
  */
 final class FetchBudget {
-    /** What an answer may read although the budget is used up, in bytes. */
+    /** The number of bytes that a response may read even when the budget is exhausted. */
     static final int SMALL_ANSWER_BYTES = 64 * 1024;
 
     private final long maxBytes;
@@ -30,14 +31,14 @@ final class FetchBudget {
         return new FetchBudget(maxBytes, held);
     }
 
-    /** Whether the budget is used up and this connection already holds more than a small response. */
+    /** Returns whether the budget is exhausted and this connection already holds more than a small response. */
     boolean excludesConnection() {
         return heldByConnection.get() > SMALL_ANSWER_BYTES && held.get() >= maxBytes;
     }
 
     /**
-     * Takes up to {@code wanted} bytes; at least {@link #SMALL_ANSWER_BYTES}, if that many are wanted, whatever is left.
-     * Returns what was taken, to be given back by {@link #give}.
+     * Reserves up to {@code wanted} bytes and returns the amount, which the caller must pass to {@link #give} later.
+     * The first {@link #SMALL_ANSWER_BYTES} are granted even if the budget is exhausted.
      */
     int take(int wanted) {
         while (true) {
@@ -50,7 +51,7 @@ final class FetchBudget {
         }
     }
 
-    /** Counts bytes beyond what was taken: a first batch may be larger than every limit. */
+    /** Adjusts the reserved amount unconditionally, because the first batch of a response may exceed every limit. */
     void add(long bytes) {
         held.addAndGet(bytes);
         heldByConnection.addAndGet(bytes);

@@ -31,10 +31,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Fetch (versions 4 to 18): reads batches for consumers, at once or when there is enough, with incremental sessions
- * (KIP-227).
+ * Handles Fetch (versions 4 to 18) for consumers, with long polling and incremental fetch sessions (KIP-227).
  *
- * <p>Thread-safe; the state of a connection is owned by its event loop, and its fetches are served one after the other.
+ * <p>Thread-safe. A connection's event loop owns that connection's state and serves its fetches in order.
  */
 public final class FetchHandler implements ApiHandler {
     private static final int INITIAL_EPOCH = 0;
@@ -44,7 +43,7 @@ public final class FetchHandler implements ApiHandler {
     private static final short FIRST_FLEXIBLE_VERSION = 12;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
-    /** Limits the wait of a fetch whose memory other requests may need; the default of Kafka's consumer. */
+    /** The maximum wait while request memory is scarce; equal to the default of Kafka's consumer. */
     private static final int SCARCE_MEMORY_WAIT_MS = 500;
 
     private final FetchService service;
@@ -53,9 +52,8 @@ public final class FetchHandler implements ApiHandler {
     private final Function<RequestContext, ReadQuota> quotas;
 
     /**
-     * @param brokerId this broker
-     * @param rackAware whether consumers are sent to a replica in their rack (KIP-392)
-     * @param readers runs reads that may wait for a disk; bounded
+     * @param rackAware whether to redirect consumers to a replica in their rack (KIP-392)
+     * @param readers a bounded executor for reads that may block on disk
      * @param quotas returns the quota of the client that sent a fetch
      */
     public FetchHandler(
@@ -83,22 +81,24 @@ public final class FetchHandler implements ApiHandler {
         this.quotas = quotas;
     }
 
-    /** Fetches that wait for data; any thread. */
+    /** Returns the number of fetches that are waiting for data. */
     public int waiting() {
         return service.waiting().get();
     }
 
-    /** Bytes of records in memory that are not sent yet; any thread. */
+    /** Returns the bytes of records in memory that have not been sent yet. */
     public long heldBytes() {
         return service.budget().heldBytes();
     }
 
-    /** Incremental sessions that are open; any thread. */
+    /** Returns the number of open incremental fetch sessions. */
     public int sessions() {
         return (int) service.limits().sessionSlots().used();
     }
 
-    /** Has a fetch that waits for data answered with what there is. On the connection's event loop. */
+    /**
+     * Makes the connection's waiting fetch respond with the data available now. Call on the connection's event loop.
+     */
     public void endWait(ConnectionState connection) {
         connection.get(Client.class).ifPresent(client -> {
             if (client.round != null) {
@@ -111,7 +111,7 @@ public final class FetchHandler implements ApiHandler {
     public void handle(RequestContext ctx) {
         FetchRequestData request = (FetchRequestData) ctx.body();
         if (replicaId(request) != CONSUMER) {
-            // Replicas fetch on the inter-broker listener only: a client must not pass for one.
+            // Replicas fetch only on the inter-broker listener, and a client must not impersonate one.
             ctx.reply(failed(Errors.INVALID_REQUEST, FetchSession.NO_SESSION));
             return;
         }
@@ -148,7 +148,7 @@ public final class FetchHandler implements ApiHandler {
             if (client.round != null) {
                 client.round.abandon();
             }
-            // Whoever abandons a request must still give back its frame.
+            // Even an abandoned request needs a reply, which releases its frame.
             client.fetches.forEach(ctx -> ctx.reply(failed(Errors.NONE, FetchSession.NO_SESSION)));
             client.fetches.clear();
             client.sessions.all().forEach(s -> FetchRound.removeInterests(service, s.partitions()));
@@ -185,8 +185,7 @@ public final class FetchHandler implements ApiHandler {
         } else if (epoch != session.nextEpoch()) {
             done(client, ctx, failed(Errors.INVALID_FETCH_SESSION_EPOCH, id));
         } else if (session.byTopicId() != namesById(ctx)) {
-            // A client that has lost its topic ids for a while names the same partitions in another way: it begins
-            // anew.
+            // The client switched between topic ids and topic names, so it must start a new session.
             done(client, ctx, failed(Errors.FETCH_SESSION_TOPIC_ID_ERROR, id));
         } else {
             session.advanceEpoch();
@@ -283,7 +282,7 @@ public final class FetchHandler implements ApiHandler {
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     private FetchResponseData response(RequestContext ctx, FetchSession session, List<FetchPartition> found) {
         boolean byId = namesById(ctx);

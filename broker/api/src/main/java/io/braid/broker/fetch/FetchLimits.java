@@ -3,14 +3,14 @@ package io.braid.broker.fetch;
 import io.braid.protocol.network.SharedBudget;
 
 /**
- * What a fetch may take of this broker.
+ * The broker's limits for fetches.
  *
- * @param maxResponseBytes records in one answer (fetch.max.bytes); a first batch larger than that still goes out
- * @param sessionSlots incremental sessions of all connections (max.incremental.fetch.session.cache.slots)
- * @param sessionHeap the heap of their partitions (fetch.session.heap.percent)
- * @param maxWaitMs longest wait for new data
- * @param maxHeldBytes records in memory that are not sent yet, of all connections (fetch.inflight.max.bytes); beyond it
- *     answers get small
+ * @param maxResponseBytes the records in one response (fetch.max.bytes); a larger first batch is still returned
+ * @param sessionSlots the incremental sessions of all connections (max.incremental.fetch.session.cache.slots)
+ * @param sessionHeap the heap for the sessions' partitions (fetch.session.heap.percent)
+ * @param maxWaitMs the longest wait for new data
+ * @param maxHeldBytes the unsent records in memory across all connections (fetch.inflight.max.bytes); above this
+ *     limit, responses become small
  */
 public record FetchLimits(
         int maxResponseBytes, SharedBudget sessionSlots, SharedBudget sessionHeap, int maxWaitMs, long maxHeldBytes) {}

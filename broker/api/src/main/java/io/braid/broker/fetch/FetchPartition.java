@@ -15,12 +15,13 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One partition of a fetch session: where the client reads, what it was told last, and what the current round found.
+ * One partition of a fetch session: the client's position, the offsets last sent to it, and the result of the current
+ * round.
  *
- * <p>Owned by the connection's event loop; {@link #onData} and {@link #onChange} come from the shard thread.
+ * <p>Owned by the connection's event loop. The shard thread calls {@link #onData} and {@link #onChange}.
  */
 final class FetchPartition implements FetchInterest {
-    /** Counts as enough bytes to end any wait. */
+    /** A byte count large enough to end any wait. */
     private static final int AT_ONCE = 1 << 30;
 
     static final int NO_SHARD = -1;
@@ -29,13 +30,13 @@ final class FetchPartition implements FetchInterest {
     private final FetchKey key;
     private final AtomicBoolean signalled = new AtomicBoolean();
 
-    // What the client asked for.
+    // The parameters from the client's request.
     private long fetchOffset;
     private int maxBytes;
     private int currentLeaderEpoch = -1;
     private int lastFetchedEpoch = -1;
 
-    // What the client was told last; a session omits partitions without news.
+    // The offsets last sent to the client. An incremental response omits unchanged partitions.
     private long sentHighWatermark = -1;
     private long sentLastStable = -1;
     private long sentLogStart = -1;
@@ -45,7 +46,7 @@ final class FetchPartition implements FetchInterest {
     private boolean inReadyList;
     private int interestShard = NO_SHARD;
 
-    // What the current round found.
+    // The result of the current round.
     private Uuid topicId = Uuid.ZERO_UUID;
     private int shardId = NO_SHARD;
     private Errors error = Errors.NONE;
@@ -66,7 +67,7 @@ final class FetchPartition implements FetchInterest {
         return key;
     }
 
-    /** The client's wishes, from a request that names the partition. */
+    /** Stores the parameters from a request that lists this partition. */
     void ask(long offset, int maximumBytes, int leaderEpoch, int fetchedEpoch) {
         fetchOffset = offset;
         maxBytes = maximumBytes;
@@ -96,7 +97,7 @@ final class FetchPartition implements FetchInterest {
         inReadyList = is;
     }
 
-    /** Before a look at the shard: data that comes after it signals anew. */
+    /** Re-enables signals. Call before taking a snapshot, so that data appended afterward signals again. */
     void armSignal() {
         signalled.set(false);
     }
@@ -121,7 +122,7 @@ final class FetchPartition implements FetchInterest {
 
     // ---- one round
 
-    /** Begins a round: where the partition is now, or why it is nowhere. */
+    /** Starts a pass with the partition's current shard, or with the error that explains why it has none. */
     void locate(Uuid id, int shard, Errors why) {
         topicId = id;
         shardId = shard;
@@ -152,7 +153,7 @@ final class FetchPartition implements FetchInterest {
         }
     }
 
-    /** The client is to read elsewhere from now on; it gets no records here. */
+    /** Redirects the client to another replica. It receives no records from this broker. */
     void prefer(int replica) {
         preferredReplica = replica;
     }
@@ -162,9 +163,9 @@ final class FetchPartition implements FetchInterest {
     }
 
     /**
-     * The shard's answer. Shard thread, before the round evaluates.
+     * Stores the shard's snapshot. Called on the shard thread before the round evaluates it.
      *
-     * @param wantsCommitted the client reads committed transactions only
+     * @param wantsCommitted whether the client uses {@code read_committed}
      */
     void found(PartitionSnapshot answer, boolean wantsCommitted) {
         snapshot = answer;
@@ -172,23 +173,26 @@ final class FetchPartition implements FetchInterest {
         endOffset = answer.endOffset(wantsCommitted);
         error = source.seek(answer, fetchOffset);
         if (error == Errors.OFFSET_OUT_OF_RANGE && namesEpoch() && fetchOffset >= answer.logStartOffset()) {
-            error = Errors.NONE; // the client is to hear where its last epoch ends
+            error = Errors.NONE; // the response will report the diverging epoch instead
         }
     }
 
-    /** Whether the client says which leader epoch its last record has; only a leader's log can tell that it is not the same. */
+    /**
+     * Returns whether the client sent its last fetched epoch and this replica is the leader, which alone can detect
+     * divergence.
+     */
     private boolean namesEpoch() {
         return lastFetchedEpoch >= 0 && snapshot.leads();
     }
 
-    /** Whether {@link #compareEpochs} finds the answer without a look at the disk. */
+    /** Returns whether {@link #compareEpochs} can finish without reading from disk. */
     boolean comparesEpochsAtOnce() {
         return error != Errors.NONE || !namesEpoch() || lastFetchedEpoch >= snapshot.leaderEpoch();
     }
 
     /**
-     * Finds out whether the client's log differs from this one: then its last epoch ends here before the offset that it asks
-     * for (KIP-595). May block.
+     * Detects whether the client's log has diverged, that is, whether its last fetched epoch ends before its fetch
+     * offset (KIP-595). May block.
      */
     void compareEpochs() throws IOException {
         if (error != Errors.NONE || !namesEpoch()) {
@@ -202,7 +206,9 @@ final class FetchPartition implements FetchInterest {
         }
     }
 
-    /** Where the client's last epoch ends, if that is before what it asks for: it gets no records. */
+    /**
+     * Returns the end of the client's last fetched epoch if its log has diverged. The client then receives no records.
+     */
     Optional<EpochEnd> divergence() {
         return divergence;
     }
@@ -223,7 +229,7 @@ final class FetchPartition implements FetchInterest {
         return error;
     }
 
-    /** Null when the partition was not found. */
+    /** Returns null if the partition was not found. */
     PartitionSnapshot snapshot() {
         return snapshot;
     }
@@ -232,7 +238,7 @@ final class FetchPartition implements FetchInterest {
         return error == Errors.NONE && !isSentElsewhere() && snapshot.view().isPresent() && fetchOffset < endOffset;
     }
 
-    /** First offset that the client may not see. */
+    /** Returns the first offset that the client may not read. */
     long endOffset() {
         return endOffset;
     }
@@ -252,12 +258,15 @@ final class FetchPartition implements FetchInterest {
         return source.lastStableOffset(this);
     }
 
-    /** Whether the client has to be told which of the records are of aborted transactions. */
+    /** Returns whether the response may have to list aborted transactions. */
     boolean mayHaveAborted() {
         return committed && !snapshot.aborted().isEmpty();
     }
 
-    /** The records that were read end before the offset: finds the aborted transactions that they belong to. */
+    /**
+     * Collects the aborted transactions between the fetch offset and {@code offset}, where the records that were read
+     * end.
+     */
     void recordsEndAt(long offset) {
         List<AbortedTransaction> found = new ArrayList<>();
         snapshot.aborted()
@@ -270,7 +279,7 @@ final class FetchPartition implements FetchInterest {
         aborted = found;
     }
 
-    /** The aborted transactions of which there are records. */
+    /** Returns the aborted transactions that overlap the records. */
     List<AbortedTransaction> aborted() {
         return aborted;
     }
@@ -283,19 +292,19 @@ final class FetchPartition implements FetchInterest {
         records = found;
     }
 
-    /** Gives the records away, to a response or to be released. */
+    /** Transfers ownership of the records to the caller, which must send or release them. */
     FetchedRecords takeRecords() {
         FetchedRecords taken = records;
         records = FetchedRecords.EMPTY;
         return taken;
     }
 
-    /** Whether the client is to go on at another offset or replica. */
+    /** Returns whether the client must continue at another offset or on another replica. */
     boolean isSentElsewhere() {
         return preferredReplica != ReplicaSelector.LEADER || divergence.isPresent();
     }
 
-    /** Whether an incremental response must name the partition although it brings no records. */
+    /** Returns whether an incremental response must include this partition even without records. */
     boolean hasNews() {
         return error != Errors.NONE
                 || isSentElsewhere()

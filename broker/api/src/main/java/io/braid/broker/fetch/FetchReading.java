@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the batches of a round, partition by partition in their order, within the byte limits of the request.
+ * Reads the batches of a round, partition by partition, within the byte limits of the request.
  *
- * <p>As in Kafka, the first batch of the answer goes out even when it is larger than every limit, so that a client always
- * gets on. Runs on an event loop when everything asked for is hot, else on a reader thread.
+ * <p>As in Kafka, the first batch of a response is returned even if it exceeds every limit, so that the client always
+ * makes progress. Runs on an event loop if all requested data is in memory, and on a reader thread otherwise.
  */
 final class FetchReading {
     private static final Logger LOG = LoggerFactory.getLogger(FetchReading.class);
@@ -22,15 +22,17 @@ final class FetchReading {
     private FetchReading() {}
 
     /**
-     * What was read.
+     * The result of a read.
      *
-     * @param bytes of records
-     * @param full whether there is more than found room; asked only where the bytes are fewer than the client waits for
-     * @param throttled whether nothing was read because the client is over its quota or the memory budget is exhausted
+     * @param bytes the size of the records
+     * @param full whether more data is available than fit; evaluated only if {@code bytes} is below the request's
+     *     minimum
+     * @param throttled whether nothing was read because the client is over its quota or the memory budget is
+     *     exhausted
      */
     record Found(long bytes, boolean full, boolean throttled) {}
 
-    /** Whether all that may be read is in memory, so that no disk is waited for. */
+    /** Returns whether all data to be read is in memory, so that reading cannot block on disk. */
     static boolean allHot(List<FetchPartition> partitions) {
         for (FetchPartition p : partitions) {
             if (!p.comparesEpochsAtOnce()
@@ -42,8 +44,8 @@ final class FetchReading {
     }
 
     /**
-     * Reads for a client that waits for {@code minBytes}, until {@code maxBytes}, or what the budget grants of them, are used
-     * up. Partitions keep their records; the budget gets back what they hold when they were sent or dropped.
+     * Reads up to {@code maxBytes}, or as much as the budget grants, for a client that waits for {@code minBytes}. The
+     * partitions hold their records, whose bytes return to the budget when they are sent or released.
      */
     static Found read(
             List<FetchPartition> partitions,
@@ -59,7 +61,7 @@ final class FetchReading {
         return new Found(bytes, full, false);
     }
 
-    /** Finds the ends and errors of the partitions for a client that has exceeded its quota. */
+    /** Resolves only the end offsets and errors of the partitions, for a client that has exceeded its quota. */
     static Found readNothing(List<FetchPartition> partitions) {
         partitions.forEach(FetchReading::prepare);
         return new Found(0, partitions.stream().anyMatch(FetchPartition::hasDataToRead), true);
@@ -70,13 +72,15 @@ final class FetchReading {
             p.compareEpochs();
             p.resolveEndOffset();
         } catch (SegmentGoneException e) {
-            p.fail(Errors.OFFSET_NOT_AVAILABLE); // retention was faster; the client asks again
+            p.fail(Errors.OFFSET_NOT_AVAILABLE); // retention deleted the segment; the client retries
         } catch (IOException e) {
             fail(p, e);
         }
     }
 
-    /** Whether a partition has more than it gave, as its limit, that of the request or the end of a segment was reached. */
+    /**
+     * Returns whether the read stopped early, at the partition's limit, the request's limit or the end of a segment.
+     */
     private static boolean hasMore(FetchPartition p) {
         try {
             return p.hasDataToRead()
@@ -85,7 +89,7 @@ final class FetchReading {
                             .orElseThrow()
                             .hasMoreThan(p.records().sizeInBytes(), p.fetchOffset(), p.endOffset());
         } catch (IOException e) {
-            return false; // the next look at it will tell why
+            return false; // the next read reports the error
         }
     }
 
@@ -152,16 +156,17 @@ final class FetchReading {
             }
             return records;
         } catch (SegmentGoneException e) {
-            // Retention removed the segment after the look; the client asks again and is told where the log starts.
+            // Retention deleted the segment after the snapshot. The client retries and learns the new log start
+            // offset.
             return FetchedRecords.EMPTY;
         } catch (IOException | RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            // When memory for buffers is short, others give some back: the client asks again.
+            // A shortage of buffer memory is temporary, so the client can retry.
             fail(p, e);
             return FetchedRecords.EMPTY;
         }
     }
 
-    /** Where the records end, or a later offset. */
+    /** Returns the end offset of the records, or a later offset. */
     private static long endOf(FetchedRecords records, ReadableRecords view, FetchPartition p) throws IOException {
         try {
             return view.endOffsetOf(records.sizeInBytes(), p.fetchOffset());

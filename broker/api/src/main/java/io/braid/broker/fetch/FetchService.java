@@ -9,11 +9,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What fetches of all connections share. Thread-safe.
+ * The components that the fetches of all connections share. Thread-safe.
  *
- * @param names for readers of views
- * @param readers runs reads that may wait for a disk
- * @param waiting rounds that wait for data, for metrics
+ * @param names the topic name cache for view readers
+ * @param readers runs reads that may block on disk
+ * @param waiting the number of rounds that are waiting for data, for metrics
  */
 record FetchService(
         ShardLooks shards,

@@ -13,15 +13,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The partitions that a client fetches on one connection (KIP-227), or those of a single request without a session.
+ * The partitions that a client fetches on one connection (KIP-227), or the partitions of one sessionless request.
  *
- * <p>A round looks at the ready partitions only: those the client has just named, those that may have more than the last
- * answer held, and those that a shard has signalled since. So its cost follows what has data, not what is subscribed.
+ * <p>A round reads only the ready partitions: those listed in the request, those that may have more data than the last
+ * response held, and those that a shard has signaled since. Its cost therefore depends on the partitions with data, not
+ * on the size of the subscription.
  *
- * <p>Owned by the connection's event loop, but for {@link #signal}, which shard threads call.
+ * <p>Owned by the connection's event loop, except for {@link #signal}, which shard threads call.
  */
 final class FetchSession {
-    /** Id of a request that has no session. */
+    /** The session id of a sessionless request. */
     static final int NO_SESSION = 0;
 
     private static final long NOBODY_WAITS = Long.MAX_VALUE;
@@ -41,7 +42,7 @@ final class FetchSession {
     private long heapBytes;
     private Runnable waiting;
 
-    /** @param byTopicId whether its requests name topics by their ids; the keys of a session are all of one kind */
+    /** @param byTopicId whether the session's requests identify topics by id; a session never mixes ids and names */
     FetchSession(int id, boolean byTopicId, Executor eventLoop) {
         this.id = id;
         this.byTopicId = byTopicId;
@@ -56,7 +57,7 @@ final class FetchSession {
         return byTopicId;
     }
 
-    /** Epoch that the next request must carry. */
+    /** Returns the epoch that the next request must carry. */
     int nextEpoch() {
         return epoch;
     }
@@ -65,7 +66,7 @@ final class FetchSession {
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
     }
 
-    /** The partition with this key, added if the session does not have it; it is looked at in the next round. */
+    /** Returns the partition with this key, adding it if necessary, and marks it ready. */
     FetchPartition ask(FetchKey key) {
         int before = partitions.size();
         FetchPartition partition = partitions.computeIfAbsent(key, k -> new FetchPartition(this, k));
@@ -76,18 +77,17 @@ final class FetchSession {
         return partition;
     }
 
-    /** Drops a partition; null when the session does not have it. */
+    /** Removes a partition and returns it, or returns null if the session does not contain it. */
     FetchPartition forget(FetchKey key) {
         FetchPartition gone = partitions.remove(key);
         if (gone != null) {
             heapBytes -= HeapMeter.sessionBytes(key.topic());
-            gone.inReadyList(
-                    false); // it is passed over there: to look for it each time would take for ever with very many
+            gone.inReadyList(false); // takeReady skips it; removal would take linear time
         }
         return gone;
     }
 
-    /** The estimated heap of its partitions. */
+    /** Returns the estimated heap usage of the session's partitions. */
     long heapBytes() {
         return heapBytes;
     }
@@ -96,7 +96,7 @@ final class FetchSession {
         return partitions.values();
     }
 
-    /** Puts a partition at the end of those to be looked at next. */
+    /** Appends a partition to the ready list unless it is already there. */
     void markReady(FetchPartition partition) {
         if (!partition.inReadyList()) {
             partition.inReadyList(true);
@@ -104,7 +104,7 @@ final class FetchSession {
         }
     }
 
-    /** Takes all ready partitions, in the order in which they became ready. */
+    /** Removes and returns all ready partitions, in the order in which they became ready. */
     List<FetchPartition> takeReady() {
         newBytes.set(0);
         FetchPartition partition;
@@ -139,9 +139,9 @@ final class FetchSession {
     }
 
     /**
-     * A partition has news. Shard thread.
+     * Reports new data. Called on a shard thread.
      *
-     * @param partition null when it is signalled already
+     * @param partition null if the partition has already been signaled
      */
     void signal(FetchPartition partition, int bytes) {
         if (partition != null) {

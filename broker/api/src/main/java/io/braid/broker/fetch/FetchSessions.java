@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * The fetch sessions of one connection. Owned by its event loop.
  *
- * <p>A session does not outlive its connection: a client that reconnects is told FETCH_SESSION_ID_NOT_FOUND and begins a
- * new one, as KIP-227 provides for.
+ * <p>A session does not outlive its connection. A client that reconnects receives FETCH_SESSION_ID_NOT_FOUND and starts
+ * a new session, as KIP-227 specifies.
  */
 final class FetchSessions {
     private final Map<Integer, FetchSession> sessions = new HashMap<>();

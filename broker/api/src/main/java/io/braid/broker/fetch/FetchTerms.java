@@ -3,17 +3,18 @@ package io.braid.broker.fetch;
 import java.util.function.Predicate;
 
 /**
- * What a fetch asks for, apart from its partitions.
+ * The parameters of a fetch other than its partitions.
  *
- * @param keepsInterests the session lives on, so what its shards know of it stays
- * @param answersAll the answer names every partition, as the first of a session and one without a session do
- * @param committed the client wants committed transactions only
- * @param minBytes to wait for, at most {@code maxWaitMs}
- * @param maxBytes of the answer
- * @param mayRead whether the client may read a topic, by name
- * @param mayReadPrefix whether the client may read all topics whose names begin in a way
- * @param rack of the client, "" when it has none
- * @param listener by which the client came
+ * @param keepsInterests whether the session outlives the request, so that its partitions stay registered with their
+ *     shards
+ * @param answersAll whether the response lists every partition, as for a full or sessionless fetch
+ * @param committed whether the client uses {@code read_committed}
+ * @param minBytes the bytes to wait for, for at most {@code maxWaitMs}
+ * @param maxBytes the maximum size of the records in the response
+ * @param mayRead tests whether the client may read a topic
+ * @param mayReadPrefix tests whether the client may read all topics with a prefix
+ * @param rack the client's rack, or an empty string
+ * @param listener the listener that the client connected to
  */
 record FetchTerms(
         boolean keepsInterests,

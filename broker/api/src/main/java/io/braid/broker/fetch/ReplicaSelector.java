@@ -6,10 +6,10 @@ import io.braid.image.ShardImage;
 import java.util.Optional;
 
 /**
- * Sends consumers to an in-sync replica in their own rack (KIP-392), as Kafka's RackAwareReplicaSelector does. Immutable.
+ * Redirects consumers to an in-sync replica in their rack (KIP-392), like Kafka's RackAwareReplicaSelector. Immutable.
  *
- * <p>A shard's partitions have the same replicas, so a consumer that reads many partitions is sent once for each, but to few
- * brokers.
+ * <p>All partitions of a shard have the same replicas, so a consumer of many partitions is redirected once per
+ * partition but to only a few brokers.
  */
 final class ReplicaSelector {
     static final int LEADER = -1;
@@ -17,17 +17,17 @@ final class ReplicaSelector {
     private final int brokerId;
     private final boolean rackAware;
 
-    /** @param rackAware whether consumers are sent anywhere at all (replica.selector.class) */
+    /** @param rackAware whether to redirect consumers at all (replica.selector.class) */
     ReplicaSelector(int brokerId, boolean rackAware) {
         this.brokerId = brokerId;
         this.rackAware = rackAware;
     }
 
     /**
-     * The broker that a consumer had better read from, or {@link #LEADER}. Only the leader sends consumers elsewhere.
+     * Returns the preferred read replica, or {@link #LEADER}. Only the leader redirects consumers.
      *
-     * @param rack of the consumer, "" when it has none
-     * @param listener by which the consumer came; the other broker must have it too
+     * @param rack the consumer's rack, or an empty string
+     * @param listener the listener that the consumer connected to; the selected broker must also have it
      */
     int select(ClusterImage image, int shardId, String rack, String listener) {
         if (!rackAware || rack.isEmpty()) {

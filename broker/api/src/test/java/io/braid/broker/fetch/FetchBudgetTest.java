@@ -8,12 +8,12 @@ class FetchBudgetTest {
     private static final int SMALL = FetchBudget.SMALL_ANSWER_BYTES;
 
     @Test
-    void grantsWhatIsLeftAndSmallAnswersBeyond() {
+    void grantsTheRemainderAndThenOnlySmallResponses() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
         assertThat(budget.take(7 * SMALL)).isEqualTo(7 * SMALL);
-        assertThat(budget.take(7 * SMALL)).as("what is left").isEqualTo(3 * SMALL);
-        assertThat(budget.take(7 * SMALL)).as("used up").isEqualTo(SMALL);
-        assertThat(budget.take(100)).as("less than a small answer").isEqualTo(100);
+        assertThat(budget.take(7 * SMALL)).as("the remainder").isEqualTo(3 * SMALL);
+        assertThat(budget.take(7 * SMALL)).as("budget exhausted").isEqualTo(SMALL);
+        assertThat(budget.take(100)).as("less than a small response").isEqualTo(100);
         assertThat(budget.heldBytes()).isEqualTo(11 * SMALL + 100);
     }
 
@@ -34,10 +34,10 @@ class FetchBudgetTest {
     }
 
     @Test
-    void whatIsGivenBackCanBeTakenAgain() {
+    void releasedBytesCanBeReservedAgain() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
         int granted = budget.take(10 * SMALL);
-        budget.add(2L * SMALL - granted); // only so much was found
+        budget.add(2L * SMALL - granted); // the read found less than was granted
         assertThat(budget.take(100 * SMALL)).isEqualTo(8 * SMALL);
         budget.give(10 * SMALL);
         assertThat(budget.heldBytes()).isZero();

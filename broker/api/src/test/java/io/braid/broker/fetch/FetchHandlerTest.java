@@ -34,7 +34,7 @@ class FetchHandlerTest {
 
     private final ConnectionState connection = new ConnectionState(
             1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
-    /** No topic exists, so that no shard is asked. */
+    /** No topic exists, so the handler never accesses a shard. */
     private final FetchHandler handler = new FetchHandler(
             1,
             false,
@@ -46,10 +46,13 @@ class FetchHandlerTest {
             Authorizer.ALLOW_ALL,
             fetch -> ReadQuota.NONE);
 
-    /** Else it would hold a partition twice, and the client would wait for the one of which it is told nothing. */
+    /**
+     * Otherwise the session would hold a partition twice, and the client would wait for the copy that is never
+     * reported.
+     */
     @ParameterizedTest
     @CsvSource({"12, 13", "13, 12"})
-    void sessionIsNotContinuedByRequestsThatNameTopicsInAnotherWay(short version, short other) {
+    void sessionRejectsSwitchBetweenTopicIdsAndNames(short version, short other) {
         FetchResponseData first = fetch(version, 0, 0);
         assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.NONE);
         int session = first.sessionId();
@@ -113,7 +116,7 @@ class FetchHandlerTest {
 
         @Override
         public void replyNothing(RequestContext request) {
-            throw new AssertionError("a fetch has an answer");
+            throw new AssertionError("a fetch always has a response");
         }
 
         @Override
@@ -130,7 +133,7 @@ class FetchHandlerTest {
 
         @Override
         public CompletableFuture<CommandResult> submit(Command command) {
-            throw new AssertionError("a fetch changes nothing");
+            throw new AssertionError("a fetch submits no command");
         }
     }
 

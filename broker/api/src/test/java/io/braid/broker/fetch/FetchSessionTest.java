@@ -12,7 +12,7 @@ class FetchSessionTest {
     private final FetchSession session = new FetchSession(1, true, eventLoop::add);
 
     @Test
-    void roundLooksAtWhatWasAskedAndThenOnlyAtWhatWasSignalled() {
+    void roundReadsRequestedPartitionsAndThenOnlySignaledOnes() {
         FetchPartition a = session.ask(key(0));
         FetchPartition b = session.ask(key(1));
 
@@ -25,7 +25,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void forgottenPartitionIsNotLookedAtThoughItWasSignalled() {
+    void forgottenPartitionIsNotReadEvenIfSignaled() {
         FetchPartition a = session.ask(key(0));
         a.onData(10);
 
@@ -35,7 +35,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void partitionThatIsForgottenAndAskedForAgainIsLookedAtOnceInItsNewPlace() {
+    void forgottenAndRequestedPartitionIsReadOnceAtItsNewPosition() {
         session.ask(key(0));
         FetchPartition b = session.ask(key(1));
         session.forget(key(0));
@@ -47,7 +47,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void waitEndsWhenEnoughBytesAreThereAndNotBefore() {
+    void waitEndsOnlyWhenEnoughBytesHaveArrived() {
         AtomicInteger woken = new AtomicInteger();
         FetchPartition a = session.ask(key(0));
         session.takeReady();
@@ -65,7 +65,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void dataThatCameBetweenTheLookAndTheWaitEndsItAtOnce() {
+    void dataBetweenSnapshotAndWaitEndsTheWaitImmediately() {
         AtomicInteger woken = new AtomicInteger();
         FetchPartition a = session.ask(key(0));
         session.takeReady();

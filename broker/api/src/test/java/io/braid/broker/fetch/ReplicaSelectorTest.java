@@ -20,7 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicaSelectorTest {
     private static final int SHARD = ShardImage.id(0, 0);
 
-    /** Brokers 1 and 2 in racks a and b, 3 in b but not in sync, 4 in c and fenced, 5 in d on another listener. */
+    /**
+     * Brokers 1 and 2 are in racks a and b; 3 is in b but out of sync; 4 is in c and fenced; 5 is in d with another
+     * listener.
+     */
     private static ClusterImage image() {
         List<MetadataRecord> records = new ArrayList<>();
         records.add(broker(1, "a", "PLAINTEXT"));
@@ -52,13 +55,13 @@ class ReplicaSelectorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, b, 2, the replica in sync of that rack",
+        "1, b, 2, that rack has an in-sync replica",
         "1, a, -1, the leader is in that rack",
         "1, c, -1, the replica there is fenced",
         "1, d, -1, the replica there does not have the listener",
-        "1, e, -1, nobody is in that rack",
+        "1, e, -1, no replica is in that rack",
         "1, '', -1, the client has no rack",
-        "2, a, -1, a follower sends nobody away",
+        "2, a, -1, a follower never redirects",
     })
     void selects(int broker, String rack, int expected, String why) {
         assertThat(new ReplicaSelector(broker, true).select(image(), SHARD, rack, "PLAINTEXT"))
@@ -67,7 +70,7 @@ class ReplicaSelectorTest {
     }
 
     @Test
-    void sendsNobodyAwayUnlessConfigured() {
+    void doesNotRedirectUnlessConfigured() {
         assertThat(new ReplicaSelector(1, false).select(image(), SHARD, "b", "PLAINTEXT"))
                 .isEqualTo(ReplicaSelector.LEADER);
     }

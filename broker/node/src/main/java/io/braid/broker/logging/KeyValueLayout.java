@@ -12,8 +12,8 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Arrays;
 
 /**
- * Formats an event as one line of key=value with the message last, followed by the stack trace if there is one. Messages
- * of events and exceptions can contain strings from clients, so they never span lines or contain control characters.
+ * Formats an event as one line of key=value pairs with the message last, followed by the stack trace if there is one.
+ * Messages can contain strings from clients, so line breaks are removed and control characters are escaped.
  */
 final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =

@@ -13,17 +13,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the process logs when nobody configures it: lines of key=value on standard error, because standard output is for what a command prints.
- * INFO is a change of role or life cycle. Written in Java because reading a file like this takes a tenth of the time that a node
- * needs to start.
+ * The default logging configuration: key=value lines on standard error, which leaves standard output to commands. INFO
+ * is for changes of role or life cycle. The configuration is Java code because parsing an XML file would take a tenth
+ * of a node's startup time.
  *
- * <p>A file of your own: {@code BRAID_JVM_OPTS=-Dlogback.configurationFile=FILE}.
+ * <p>To use your own file, set {@code BRAID_JVM_OPTS=-Dlogback.configurationFile=FILE}.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class ProcessLogging extends ContextAwareBase implements Configurator {
     private static final List<String> FILES = List.of("logback-test.xml", "logback.xml");
 
-    /** These speak for each connection, or each attempt to reach a node that is away: one line, then a count. */
+    /**
+     * Loggers that write a line per connection or per connection attempt. Their repeated lines are replaced by a count.
+     */
     private static final List<String> COUNTED = List.of(
             "io.braid.protocol.network",
             "io.braid.broker.authentication",
@@ -31,14 +33,14 @@ public final class ProcessLogging extends ContextAwareBase implements Configurat
             "org.apache.ratis");
 
     private static final Map<String, Level> LEVELS = Map.ofEntries(
-            // Whoever runs a command reads from the command itself that it was refused.
+            // Commands report rejected requests themselves.
             Map.entry("io.braid.client.MetadataFollower", Level.ERROR),
             Map.entry("io.braid.client.RoutingState", Level.ERROR),
             Map.entry("org.apache.ratis", Level.WARN),
-            // These print stack traces on an ordinary change of leader.
+            // These print stack traces on an ordinary leader change.
             Map.entry("org.apache.ratis.client.impl.OrderedAsync", Level.ERROR),
             Map.entry("org.apache.ratis.grpc.client", Level.ERROR),
-            // A line for each attempt to reach a voter that is down; the node tells once that it is silent.
+            // This logs every attempt to reach a voter that is down; the node reports that once.
             Map.entry("org.apache.ratis.grpc.server.GrpcLogAppender", Level.ERROR),
             Map.entry("org.apache.ratis.thirdparty", Level.WARN),
             Map.entry("io.grpc", Level.WARN),

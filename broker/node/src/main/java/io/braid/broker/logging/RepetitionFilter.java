@@ -12,8 +12,8 @@ import org.slf4j.MarkerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Lets one of many equal lines through, and tells how many more there were: after a minute, and ever less often while they keep coming. For
- * loggers that speak for each connection or each attempt; what others say passes. Thread-safe.
+ * Suppresses repeated log lines and reports their number, first after a minute and then at growing intervals. Applies
+ * only to the configured loggers, which write a line per connection or per attempt. Thread-safe.
  */
 public final class RepetitionFilter extends Filter<ILoggingEvent> {
     private static final Marker COUNTED = MarkerFactory.getMarker("COUNTED");
@@ -23,12 +23,12 @@ public final class RepetitionFilter extends Filter<ILoggingEvent> {
     private Repetitions<ILoggingEvent> repetitions;
     private boolean scheduled;
 
-    /** Counts the lines of a logger and of those below it. For the configuration. */
+    /** Applies the filter to a logger and its descendants. Logback configuration files can call this method. */
     public void addLogger(String name) {
         loggers.add(name);
     }
 
-    /** For the configuration. */
+    /** Sets the reporting interval. Logback configuration files can call this method. */
     public void setIntervalMs(long intervalMs) {
         this.intervalMs = intervalMs;
     }
@@ -44,7 +44,7 @@ public final class RepetitionFilter extends Filter<ILoggingEvent> {
         if (!isStarted() || !isCounted(event)) {
             return FilterReply.NEUTRAL;
         }
-        // Thousands of clients that fail at once must not make the event loops wait for one another here.
+        // Computed outside the lock, so that event loops do not contend when thousands of clients fail together.
         String kind = Repetitions.kindOf(event.getLevel() + event.getLoggerName() + event.getFormattedMessage());
         synchronized (this) {
             boolean isNew = repetitions.isNew(kind, event, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells the first of many equal lines from the others, which it counts. Lines are equal when only their numbers differ: a thousand clients
- * that are refused for one reason make one kind. What goes on for long is told of ever less often; after a pause it is new. Knows no clock.
- * Confined to one thread at a time.
+ * Detects and counts repeated log lines. Lines are of the same kind if they differ only in their numbers, so a thousand
+ * clients that are rejected for one reason produce one kind. A kind that keeps occurring is reported at growing
+ * intervals, and after a pause it is treated as new. The caller supplies the time. Not thread-safe.
  *
- * @param <T> what comes with a line
+ * @param <T> the value that accompanies a line
  */
 final class Repetitions<T> {
-    /** Of so many kinds at a time; lines of more pass. */
+    /** The maximum number of tracked kinds. Lines of further kinds are not suppressed. */
     static final int MAX_KINDS = 1000;
 
     private static final int KIND_CHARS = 400;
@@ -23,7 +23,7 @@ final class Repetitions<T> {
     private final long intervalMs;
     private final Map<String, Kind<T>> kinds = new HashMap<>();
 
-    /** @param intervalMs after which held back lines are told of first, and which is a pause if nothing comes */
+    /** @param intervalMs the delay before the first report, and the length of silence that counts as a pause */
     Repetitions(long intervalMs) {
         this.intervalMs = intervalMs;
     }
@@ -41,10 +41,10 @@ final class Repetitions<T> {
         }
     }
 
-    /** Lines that were held back: how many, and the last of them. */
+    /** The number of suppressed lines of one kind, and the last of them. */
     record HeldBack<T>(int count, T last) {}
 
-    /** What a line has in common with those that are equal to it. Any thread: it is most of the work. */
+    /** Returns the line with its numbers masked. This is the expensive step, and it needs no lock. */
     static String kindOf(String line) {
         int end = Math.min(line.length(), KIND_CHARS);
         StringBuilder kind = new StringBuilder(end);
@@ -63,9 +63,9 @@ final class Repetitions<T> {
     }
 
     /**
-     * Whether a line is to be shown; if not, it is counted.
+     * Returns true if the line should be logged, and counts it otherwise.
      *
-     * @param key as {@link #kindOf} says
+     * @param key the result of {@link #kindOf}
      */
     boolean isNew(String key, T value, long nowMs) {
         Kind<T> kind = kinds.get(key);
@@ -81,7 +81,7 @@ final class Repetitions<T> {
         return false;
     }
 
-    /** What was held back for long enough, or has come to a pause. Call it once an interval. */
+    /** Returns the suppressed lines whose report is due or whose kind has paused. Call once per interval. */
     List<HeldBack<T>> due(long nowMs) {
         List<HeldBack<T>> due = new ArrayList<>();
         for (Iterator<Kind<T>> all = kinds.values().iterator(); all.hasNext(); ) {

@@ -1,2 +1,2 @@
-/** What the process logs, and how. */
+/** The default logging configuration, its key=value layout, and the suppression of repeated lines. */
 package io.braid.broker.logging;

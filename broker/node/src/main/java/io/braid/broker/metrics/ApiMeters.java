@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** The meters of one API. Thread-safe. */
 final class ApiMeters {
 
-    /** Above Kafka's codes, which go from -1 to about 140. */
+    /** Exceeds the number of Kafka error codes, which range from -1 to about 140. */
     private static final int ERROR_CODES = 512;
 
     private final Meters meters;

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** The log cleaner: what it reads and leaves, and how far behind it is. Thread-safe. */
+/** Metrics for the log cleaner's I/O and backlog. Thread-safe. */
 public final class CleanerMetrics implements CleanerEvents {
     private final Timer passes;
     private final Counter failures;

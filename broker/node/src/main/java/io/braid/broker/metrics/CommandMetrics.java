@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Metadata commands that this node submits to the quorum. */
+/** Metrics for the metadata commands that this node submits to the quorum. */
 public final class CommandMetrics {
 
     private final Timer latency;
@@ -15,12 +15,12 @@ public final class CommandMetrics {
         failures = meters.counter(Metric.COMMAND_FAILURES);
     }
 
-    /** A command was applied, whatever its result. */
+    /** Records an applied command, regardless of its result. */
     public void onApplied(long nanos) {
         latency.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A command is not known to be applied: no leader, a timeout, a closed connection. */
+    /** Records a command with an unknown outcome: there was no leader, it timed out, or the connection closed. */
     public void onFailed() {
         failures.increment();
     }

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Groups: what happens, and every few seconds what there is. Thread-safe. */
+/** Metrics for consumer groups: event counters, and gauges from a periodic census. Thread-safe. */
 public final class GroupMetrics implements GroupEvents {
 
     private final Timer commits;
@@ -55,7 +55,7 @@ public final class GroupMetrics implements GroupEvents {
         loads.record(millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Shows a census in place of the one before. */
+    /** Replaces the published census. */
     public void onCensus(GroupCensus census) {
         groups.register(
                 census.groups().entrySet().stream()

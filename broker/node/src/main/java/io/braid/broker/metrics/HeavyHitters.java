@@ -5,13 +5,12 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Finds the keys with the largest sums among any number of them, in bounded memory: the Space-Saving algorithm (Metwally,
- * Agrawal, El Abbadi 2005). A key whose sum is more than the total divided by the capacity is surely kept. Confined to one
- * thread.
+ * Finds the keys with the largest sums in bounded memory, using the Space-Saving algorithm (Metwally, Agrawal, El
+ * Abbadi 2005). A key whose sum exceeds the total divided by the capacity is guaranteed to be kept. Not thread-safe.
  */
 final class HeavyHitters<K> {
 
-    /** What was counted for a key: at least {@code sum - surplus}, at most {@code sum}. */
+    /** An estimate: the key's true sum is between {@code sum - surplus} and {@code sum}. */
     private static final class Count {
         long sum;
         long surplus;
@@ -20,13 +19,13 @@ final class HeavyHitters<K> {
     private final int capacity;
     private final Map<K, Count> counts;
 
-    /** @param capacity keys that are kept */
+    /** @param capacity the number of keys to keep */
     HeavyHitters(int capacity) {
         this.capacity = capacity;
         this.counts = new HashMap<>(capacity * 2);
     }
 
-    /** Adds to a key's sum. Constant time for a key that is kept, else proportional to the capacity. */
+    /** Adds to a key's sum. Takes constant time for a tracked key, and time proportional to the capacity otherwise. */
     void add(K key, long amount) {
         Count count = counts.get(key);
         if (count == null) {
@@ -36,7 +35,10 @@ final class HeavyHitters<K> {
         count.sum += amount;
     }
 
-    /** The new key may have been counted before and forgotten since: no more than what the smallest one has. */
+    /**
+     * Evicts the smallest key and reuses its sum, which bounds what the new key may have accumulated before an earlier
+     * eviction.
+     */
     private Count replaced() {
         K smallest = null;
         long least = Long.MAX_VALUE;
@@ -51,7 +53,7 @@ final class HeavyHitters<K> {
         return count;
     }
 
-    /** Hands over what each key surely has, and begins anew. */
+    /** Reports the guaranteed lower bound of each key's sum, and resets all sums. */
     void drain(ObjLongConsumer<K> to) {
         counts.forEach((key, count) -> {
             if (count.sum > count.surplus) {

@@ -2,39 +2,39 @@ package io.braid.broker.metrics;
 
 import java.util.List;
 
-/** The meters that Micrometer's own binders make, for docs/reference/metrics.md. */
+/** Describes the meters from Micrometer's own binders, for docs/reference/metrics.md. */
 record JvmMetric(String meter, Metric.Kind kind, String unit, String doc) {
 
     static final List<JvmMetric> ALL = List.of(
-            gauge("jvm.buffer.count", "buffers", "Direct and mapped buffers."),
-            gauge("jvm.buffer.memory.used", "bytes", "Memory of direct and mapped buffers."),
-            gauge("jvm.buffer.total.capacity", "bytes", "Capacity of direct and mapped buffers."),
-            gauge("jvm.classes.loaded", "classes", "Classes loaded now."),
-            gauge("jvm.classes.loaded.count", "classes", "Classes loaded since the start."),
-            counter("jvm.classes.unloaded", "classes", "Classes unloaded."),
-            counter("jvm.gc.concurrent.phase.time", "s", "Concurrent collection; a timer."),
-            gauge("jvm.gc.live.data.size", "bytes", "Old generation after its last collection."),
-            gauge("jvm.gc.max.data.size", "bytes", "Largest size of the old generation."),
-            counter("jvm.gc.memory.allocated", "bytes", "Allocated in the young generation."),
-            counter("jvm.gc.memory.promoted", "bytes", "Moved to the old generation."),
-            new JvmMetric("jvm.gc.pause", Metric.Kind.TIMER, "s", "Pauses, by action and cause."),
-            gauge("jvm.memory.committed", "bytes", "Memory committed, by area."),
-            gauge("jvm.memory.max", "bytes", "Memory that may be used, by area."),
-            gauge("jvm.memory.used", "bytes", "Memory used, by area."),
-            gauge("jvm.threads.daemon", "threads", "Daemon threads."),
-            gauge("jvm.threads.live", "threads", "Threads."),
-            gauge("jvm.threads.peak", "threads", "Most threads at once."),
-            counter("jvm.threads.started", "threads", "Threads started."),
-            gauge("jvm.threads.states", "threads", "Threads by state."),
-            gauge("process.cpu.usage", "share", "Share of the machine's CPU that the process uses."),
-            counter("process.cpu.time", "ns", "CPU time of the process."),
-            gauge("process.files.max", "files", "File descriptors that may be open."),
-            gauge("process.files.open", "files", "File descriptors open."),
-            gauge("process.start.time", "s", "Start of the process since 1970."),
-            gauge("process.uptime", "s", "Time since the start."),
-            gauge("system.cpu.count", "cpus", "Processors."),
-            gauge("system.cpu.usage", "share", "Share of the machine's CPU in use."),
-            gauge("system.load.average.1m", "tasks", "Load average of one minute."));
+            gauge("jvm.buffer.count", "buffers", "The number of direct and mapped buffers."),
+            gauge("jvm.buffer.memory.used", "bytes", "The memory that direct and mapped buffers use."),
+            gauge("jvm.buffer.total.capacity", "bytes", "The total capacity of direct and mapped buffers."),
+            gauge("jvm.classes.loaded", "classes", "The number of classes currently loaded."),
+            gauge("jvm.classes.loaded.count", "classes", "The number of classes loaded since startup."),
+            counter("jvm.classes.unloaded", "classes", "The number of classes unloaded."),
+            counter("jvm.gc.concurrent.phase.time", "s", "The time spent in concurrent collection phases (a timer)."),
+            gauge("jvm.gc.live.data.size", "bytes", "The size of the old generation after its last collection."),
+            gauge("jvm.gc.max.data.size", "bytes", "The maximum size of the old generation."),
+            counter("jvm.gc.memory.allocated", "bytes", "The bytes allocated in the young generation."),
+            counter("jvm.gc.memory.promoted", "bytes", "The bytes promoted to the old generation."),
+            new JvmMetric("jvm.gc.pause", Metric.Kind.TIMER, "s", "Garbage collection pauses, by action and cause."),
+            gauge("jvm.memory.committed", "bytes", "The committed memory, by area."),
+            gauge("jvm.memory.max", "bytes", "The maximum memory, by area."),
+            gauge("jvm.memory.used", "bytes", "The used memory, by area."),
+            gauge("jvm.threads.daemon", "threads", "The number of daemon threads."),
+            gauge("jvm.threads.live", "threads", "The number of live threads."),
+            gauge("jvm.threads.peak", "threads", "The peak number of live threads."),
+            counter("jvm.threads.started", "threads", "The number of threads started."),
+            gauge("jvm.threads.states", "threads", "The number of threads in each state."),
+            gauge("process.cpu.usage", "share", "The fraction of the machine's CPU that the process uses."),
+            counter("process.cpu.time", "ns", "The CPU time of the process."),
+            gauge("process.files.max", "files", "The limit on open file descriptors."),
+            gauge("process.files.open", "files", "The number of open file descriptors."),
+            gauge("process.start.time", "s", "The start time of the process, since the Unix epoch."),
+            gauge("process.uptime", "s", "The time since startup."),
+            gauge("system.cpu.count", "cpus", "The number of processors."),
+            gauge("system.cpu.usage", "share", "The fraction of the machine's CPU that is in use."),
+            gauge("system.load.average.1m", "tasks", "The one-minute load average."));
 
     private static JvmMetric gauge(String meter, String unit, String doc) {
         return new JvmMetric(meter, Metric.Kind.GAUGE, unit, doc);

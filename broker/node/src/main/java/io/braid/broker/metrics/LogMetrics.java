@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The shards' logs: what is appended, read, forced, sealed, deleted. */
+/** Metrics for the shared logs: appends, reads, fsyncs, and the life cycle of segments. */
 public final class LogMetrics implements LogListener {
 
     private final Timer fsync;
@@ -29,7 +29,7 @@ public final class LogMetrics implements LogListener {
     private final LongAdder rewrittenSegments = new LongAdder();
     private final LongAdder rewriteBytes = new LongAdder();
     private final LongAdder rewriteFreed = new LongAdder();
-    /** Dead bytes of each shard when it was last looked at. */
+    /** The dead bytes of each shard as of its last scan. */
     private final Map<Integer, Long> dead = new ConcurrentHashMap<>();
 
     private final Set<Path> readOnly = ConcurrentHashMap.newKeySet();
@@ -58,19 +58,19 @@ public final class LogMetrics implements LogListener {
         meters.gauge(Metric.DIRECTORIES_READ_ONLY, readOnly::size);
     }
 
-    /** Entries were appended to a shard's log; once for each append, not for each batch. */
+    /** Records one append to a shard's log, which may contain many batches. */
     public void onAppended(long entries, long bytes, long records) {
         this.entries.add(entries);
         this.bytes.add(bytes);
         this.records.add(records);
     }
 
-    /** Batches were read for a fetch. */
+    /** Records the bytes read for a fetch. */
     public void onRead(long bytes) {
         readBytes.add(bytes);
     }
 
-    /** A read was handed to a reader thread. */
+    /** Records a read that was passed to a reader thread. */
     public void onColdRead() {
         coldReads.increment();
     }

@@ -11,13 +11,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/** Makes meters from their description in {@link Metric}. Thread-safe. */
+/** Creates meters from their descriptions in {@link Metric}. Thread-safe. */
 final class Meters {
 
     private static final Duration[] LATENCY_BUCKETS = latencyBuckets();
 
     private final MeterRegistry registry;
-    /** Of counters: Micrometer refers to them weakly, and a counter whose source is collected stands still. */
+    /**
+     * Strong references to the counters' sources. Micrometer holds them weakly, and a counter stops once its source is
+     * collected.
+     */
     private final Queue<DoubleSupplier> sources = new ConcurrentLinkedQueue<>();
 
     Meters(MeterRegistry registry) {
@@ -31,7 +34,7 @@ final class Meters {
                 .register(registry);
     }
 
-    /** A counter whose value is kept by {@code source}. */
+    /** Registers a counter whose value comes from {@code source}. */
     void counter(Metric metric, DoubleSupplier source, String... tagValues) {
         sources.add(source);
         FunctionCounter.builder(metric.meter(), source, DoubleSupplier::getAsDouble)
@@ -40,7 +43,7 @@ final class Meters {
                 .register(registry);
     }
 
-    /** A gauge that is read when it is scraped; {@code source} is called by the scraping thread. */
+    /** Registers a gauge. The scraping thread calls {@code source}. */
     void gauge(Metric metric, LongSupplier source, String... tagValues) {
         Gauge.builder(metric.meter(), source, LongSupplier::getAsLong)
                 .strongReference(true)

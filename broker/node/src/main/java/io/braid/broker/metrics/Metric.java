@@ -2,130 +2,176 @@ package io.braid.broker.metrics;
 
 import java.util.List;
 
-/** Every meter that a node registers itself: the source of docs/reference/metrics.md. The JVM's are in {@link JvmMetric}. */
+/**
+ * Describes every meter that a node registers itself; docs/reference/metrics.md is generated from it. The JVM's meters
+ * are in {@link JvmMetric}.
+ */
 enum Metric {
     REQUEST_SECONDS(
             "braid.request",
             Kind.TIMER,
             "s",
-            "From the complete frame to the write of the answer, the wait for earlier answers of the connection"
-                    + " included.",
+            "The time from receiving a complete request to writing its response, including the wait for"
+                    + " earlier responses on the connection.",
             "api"),
     REQUEST_HANDLER_SECONDS(
             "braid.request.handler.seconds",
             Kind.COUNTER,
             "s",
-            "From the complete frame to the handler's answer, summed; divide by the number of requests.",
+            "The total time from receiving a complete request until its handler responds. Divide by the"
+                    + " request count for the mean.",
             "api"),
-    REQUEST_BYTES("braid.request.bytes", Kind.COUNTER, "bytes", "Frames received.", "api"),
-    RESPONSE_BYTES("braid.response.bytes", Kind.COUNTER, "bytes", "Answers written.", "api"),
+    REQUEST_BYTES("braid.request.bytes", Kind.COUNTER, "bytes", "The size of received requests.", "api"),
+    RESPONSE_BYTES("braid.response.bytes", Kind.COUNTER, "bytes", "The size of sent responses.", "api"),
     REQUEST_ERRORS(
             "braid.request.errors",
             Kind.COUNTER,
             "errors",
-            "Partitions in answers to Produce and Fetch that have an error code.",
+            "The number of partitions with an error code in Produce and Fetch responses.",
             "api",
             "error"),
 
-    CONNECTIONS("braid.connections", Kind.GAUGE, "connections", "Open connections.", "listener"),
+    CONNECTIONS("braid.connections", Kind.GAUGE, "connections", "The number of open connections.", "listener"),
     HANDSHAKES_WAITING(
             "braid.connections.handshakes.waiting",
             Kind.GAUGE,
             "connections",
-            "Open connections whose TLS handshake has yet to begin, since others came before.",
+            "The number of connections that are queued for a TLS handshake.",
             "listener"),
-    CONNECTIONS_OPENED("braid.connections.opened", Kind.COUNTER, "connections", "Connections accepted.", "listener"),
+    CONNECTIONS_OPENED(
+            "braid.connections.opened", Kind.COUNTER, "connections", "The number of accepted connections.", "listener"),
     CONNECTIONS_REFUSED(
-            "braid.connections.refused", Kind.COUNTER, "connections", "Closed at once: max.connections.", "listener"),
+            "braid.connections.refused",
+            Kind.COUNTER,
+            "connections",
+            "The number of connections closed immediately because of max.connections.",
+            "listener"),
     PROTOCOL_VIOLATIONS(
             "braid.connections.violations",
             Kind.COUNTER,
             "connections",
-            "Closed because of what the peer sent.",
+            "The number of connections closed because the peer violated the protocol.",
             "listener"),
     READING_PAUSED(
             "braid.connections.paused",
             Kind.COUNTER,
             "pauses",
-            "Times that a connection was not read because of a cap.",
+            "The number of times that the node stopped reading from a connection because of a limit.",
             "listener"),
     REQUEST_BYTES_HELD(
-            "braid.request.held.bytes", Kind.GAUGE, "bytes", "Requests in memory: see queued.max.request.bytes."),
+            "braid.request.held.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The memory held by requests, limited by queued.max.request.bytes."),
 
-    APPEND_ENTRIES("braid.log.append.entries", Kind.COUNTER, "entries", "Entries appended to the shards' logs."),
-    APPEND_BYTES("braid.log.append.bytes", Kind.COUNTER, "bytes", "Bytes appended to the shards' logs."),
-    APPEND_RECORDS("braid.log.append.records", Kind.COUNTER, "records", "Records appended, as the batches say."),
-    READ_BYTES("braid.log.read.bytes", Kind.COUNTER, "bytes", "Record batches served to fetches."),
+    APPEND_ENTRIES(
+            "braid.log.append.entries", Kind.COUNTER, "entries", "The number of entries appended to shared logs."),
+    APPEND_BYTES("braid.log.append.bytes", Kind.COUNTER, "bytes", "The bytes appended to shared logs."),
+    APPEND_RECORDS(
+            "braid.log.append.records",
+            Kind.COUNTER,
+            "records",
+            "The number of records appended, according to the batch headers."),
+    READ_BYTES("braid.log.read.bytes", Kind.COUNTER, "bytes", "The size of the record batches returned to fetches."),
     READ_COLD(
             "braid.log.read.cold",
             Kind.COUNTER,
             "reads",
-            "Reads handed to reader threads as they may wait for the disk."),
-    FSYNC_SECONDS("braid.log.fsync", Kind.TIMER, "s", "Forces of a shard's log."),
-    FSYNC_BYTES("braid.log.fsync.bytes", Kind.COUNTER, "bytes", "Bytes that forces made durable."),
-    SEGMENTS_SEALED("braid.log.segments.sealed", Kind.COUNTER, "segments", "Segments sealed."),
-    SEGMENTS_DELETED("braid.log.segments.deleted", Kind.COUNTER, "segments", "Segments deleted."),
-    SEGMENT_BYTES_DELETED("braid.log.deleted.bytes", Kind.COUNTER, "bytes", "Bytes of deleted segments."),
-    REWRITES("braid.log.rewrites", Kind.COUNTER, "rewrites", "Segments written anew in the place of others."),
-    REWRITTEN_SEGMENTS("braid.log.rewrite.segments", Kind.COUNTER, "segments", "Segments whose place they took."),
+            "The number of reads passed to reader threads because they may block on disk."),
+    FSYNC_SECONDS("braid.log.fsync", Kind.TIMER, "s", "The duration of fsyncs of shared logs."),
+    FSYNC_BYTES("braid.log.fsync.bytes", Kind.COUNTER, "bytes", "The bytes that fsyncs made durable."),
+    SEGMENTS_SEALED("braid.log.segments.sealed", Kind.COUNTER, "segments", "The number of segments sealed."),
+    SEGMENTS_DELETED("braid.log.segments.deleted", Kind.COUNTER, "segments", "The number of segments deleted."),
+    SEGMENT_BYTES_DELETED("braid.log.deleted.bytes", Kind.COUNTER, "bytes", "The size of deleted segments."),
+    REWRITES(
+            "braid.log.rewrites",
+            Kind.COUNTER,
+            "rewrites",
+            "The number of rewrites, each of which replaces one or more segments with a new one."),
+    REWRITTEN_SEGMENTS(
+            "braid.log.rewrite.segments", Kind.COUNTER, "segments", "The number of segments that rewrites replaced."),
     REWRITE_BYTES(
             "braid.log.rewrite.bytes",
             Kind.COUNTER,
             "bytes",
-            "Bytes written by rewriting; divided by those appended, what cleaning costs."),
-    REWRITE_FREED_BYTES(
-            "braid.log.rewrite.freed.bytes",
-            Kind.COUNTER,
-            "bytes",
-            "Bytes of the old segments beyond those of the new ones."),
+            "The bytes written by rewrites. Divide by the appended bytes for the write amplification."),
+    REWRITE_FREED_BYTES("braid.log.rewrite.freed.bytes", Kind.COUNTER, "bytes", "The disk space that rewrites freed."),
     DEAD_BYTES(
             "braid.log.dead.bytes",
             Kind.GAUGE,
             "bytes",
-            "Bytes of deleted batches that sealed segments still hold, as of the last look at each log."),
-    RECOVERY_BYTES("braid.log.recovered.bytes", Kind.COUNTER, "bytes", "Log replayed after checkpoints at start."),
-    TAIL_LOST("braid.log.lost.bytes", Kind.COUNTER, "bytes", "Unsynced tail that a power loss took."),
-    LOG_DAMAGE("braid.log.damages", Kind.COUNTER, "ranges", "Damaged ranges of synced entries."),
+            "The size of deleted batches that remain in sealed segments, as of the last scan of each log."),
+    RECOVERY_BYTES(
+            "braid.log.recovered.bytes", Kind.COUNTER, "bytes", "The bytes replayed after checkpoints at startup."),
+    TAIL_LOST(
+            "braid.log.lost.bytes",
+            Kind.COUNTER,
+            "bytes",
+            "The bytes that were not yet fsynced and were lost in a power failure."),
+    LOG_DAMAGE(
+            "braid.log.damages", Kind.COUNTER, "ranges", "The number of corrupt ranges found among fsynced entries."),
     DIRECTORIES_READ_ONLY(
-            "braid.log.directories.readonly", Kind.GAUGE, "directories", "Log directories short of space or failed."),
-    CLEANER_PASS_SECONDS("braid.cleaner.pass", Kind.TIMER, "s", "Passes that compacted partitions of a shard."),
-    CLEANER_FAILURES("braid.cleaner.failures", Kind.COUNTER, "passes", "Passes that failed; they are tried again."),
-    CLEANER_PARTITIONS("braid.cleaner.partitions", Kind.COUNTER, "partitions", "Partitions compacted."),
+            "braid.log.directories.readonly",
+            Kind.GAUGE,
+            "directories",
+            "The number of log directories that have failed or are short of space."),
+    CLEANER_PASS_SECONDS("braid.cleaner.pass", Kind.TIMER, "s", "The duration of compaction passes over a shard."),
+    CLEANER_FAILURES(
+            "braid.cleaner.failures",
+            Kind.COUNTER,
+            "passes",
+            "The number of failed compaction passes. The cleaner retries them."),
+    CLEANER_PARTITIONS("braid.cleaner.partitions", Kind.COUNTER, "partitions", "The number of partitions compacted."),
     CLEANER_BYTES_READ(
-            "braid.cleaner.read.bytes", Kind.COUNTER, "bytes", "Read by passes; uncompacted parts count twice."),
-    CLEANER_BYTES_WRITTEN("braid.cleaner.written.bytes", Kind.COUNTER, "bytes", "Written by passes."),
-    CLEANER_RECORDS_READ("braid.cleaner.read.records", Kind.COUNTER, "records", "Records that passes looked at."),
-    CLEANER_RECORDS_KEPT("braid.cleaner.kept.records", Kind.COUNTER, "records", "Records of those that survived."),
+            "braid.cleaner.read.bytes",
+            Kind.COUNTER,
+            "bytes",
+            "The bytes that compaction read. The dirty part of a partition is read twice."),
+    CLEANER_BYTES_WRITTEN("braid.cleaner.written.bytes", Kind.COUNTER, "bytes", "The bytes that compaction wrote."),
+    CLEANER_RECORDS_READ(
+            "braid.cleaner.read.records", Kind.COUNTER, "records", "The number of records that compaction read."),
+    CLEANER_RECORDS_KEPT(
+            "braid.cleaner.kept.records", Kind.COUNTER, "records", "The number of records that compaction retained."),
     CLEANER_MAX_DIRTY(
             "braid.cleaner.max.dirty.percent",
             Kind.GAUGE,
             "percent",
-            "Greatest uncompacted share of a partition in the last round, before the pass, of those looked at."),
-    CLEANER_IDLE("braid.cleaner.idle.seconds", Kind.GAUGE, "s", "Since the cleaner's last round through the shards."),
-    LOG_BYTES("braid.log.size.bytes", Kind.GAUGE, "bytes", "Bytes of the shards' logs on disk."),
+            "The highest dirty ratio among the partitions scanned in the cleaner's last round, before"
+                    + " compaction."),
+    CLEANER_IDLE(
+            "braid.cleaner.idle.seconds",
+            Kind.GAUGE,
+            "s",
+            "The time since the cleaner last completed a round over all shards."),
+    LOG_BYTES("braid.log.size.bytes", Kind.GAUGE, "bytes", "The size of the shared logs on disk."),
 
     DISK_FREE(
             "braid.log.disk.free.bytes",
             Kind.GAUGE,
             "bytes",
-            "Space left in the file system of a log directory.",
+            "The free space in a log directory's file system.",
             "directory"),
-    DISK_SIZE("braid.log.disk.size.bytes", Kind.GAUGE, "bytes", "Size of that file system.", "directory"),
+    DISK_SIZE(
+            "braid.log.disk.size.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The size of a log directory's file system.",
+            "directory"),
 
-    SHARDS("braid.shards", Kind.GAUGE, "shards", "Shards open on this node."),
-    SHARDS_LED("braid.shards.led", Kind.GAUGE, "shards", "Shards that this broker leads."),
+    SHARDS("braid.shards", Kind.GAUGE, "shards", "The number of shards open on this node."),
+    SHARDS_LED("braid.shards.led", Kind.GAUGE, "shards", "The number of shards that this broker leads."),
     HOT_SHARD(
             "braid.hot.shard.bytes.per.second",
             Kind.GAUGE,
             "bytes/s",
-            "What clients write (in) and read (out) on this broker in the ten shards with most of it; over the last 10 s.",
+            "The produce (in) and fetch (out) rate of this broker's ten busiest shards over the last 10 s.",
             "direction",
             "shard"),
     HOT_PARTITION(
             "braid.hot.partition.bytes.per.second",
             Kind.GAUGE,
             "bytes/s",
-            "The same for the ten partitions with most of it.",
+            "The produce (in) and fetch (out) rate of this broker's ten busiest partitions over the last 10 s.",
             "direction",
             "topic",
             "partition"),
@@ -133,137 +179,188 @@ enum Metric {
             "braid.quota.use",
             Kind.GAUGE,
             "",
-            "How much of a quota is used, as braid_quota_limit counts it. Shown are the fullest: twenty of those that limit a"
-                    + " rate, with what this broker counted a second over the last 10 s, and twenty of those that limit a number"
-                    + " in the whole cluster (topics, partitions, stored_bytes).",
+            "The usage of a quota, in the unit of braid_quota_limit. Only the quotas closest to their"
+                    + " limits appear: twenty rate quotas, as measured per second on this broker over the last 10"
+                    + " s, and twenty cluster-wide quotas (topics, partitions, stored_bytes).",
             "holder",
             "quota"),
-    QUOTA_LIMIT("braid.quota.limit", Kind.GAUGE, "", "What these quotas allow.", "holder", "quota"),
+    QUOTA_LIMIT("braid.quota.limit", Kind.GAUGE, "", "The limit of each quota in braid_quota_use.", "holder", "quota"),
     QUOTA_THROTTLED(
             "braid.quota.throttled.seconds.per.second",
             Kind.GAUGE,
             "s/s",
-            "For how long answers told clients to wait, of the twenty quotas for which it was most; over the last 10 s.",
+            "The throttle time sent to clients over the last 10 s, for the twenty most throttled quotas.",
             "holder",
             "quota"),
-    PARTITIONS("braid.partitions", Kind.GAUGE, "partitions", "Partitions with data on this node."),
+    PARTITIONS("braid.partitions", Kind.GAUGE, "partitions", "The number of partitions with data on this node."),
     PARTITION_HEAP(
             "braid.partition.heap.bytes",
             Kind.GAUGE,
             "bytes",
-            "Heap of the partition, producer and index tables, divided by the partitions with data."),
+            "The heap usage of the partition, producer and index tables per partition with data."),
     OPEN_TRANSACTIONS(
             "braid.open.transactions",
             Kind.GAUGE,
             "partitions",
-            "Partitions in which a transaction is open, once for each transaction."),
+            "The number of partitions with an open transaction, counted once per transaction."),
     RECORDS_HELD_BACK(
             "braid.records.held.back",
             Kind.GAUGE,
             "records",
-            "Greatest number of records in a partition that readers of committed transactions cannot read yet."),
+            "The largest number of records in one partition that read_committed consumers cannot read yet."),
     TRANSACTION_AGE(
             "braid.transactions.oldest.seconds",
             Kind.GAUGE,
             "s",
-            "Age of the oldest transaction that this broker coordinates, from its begin until every shard has ended it; 0 without any."),
+            "The age of the oldest transaction that this broker coordinates, or 0 if there is none. A"
+                    + " transaction lasts until every shard has ended it."),
     TRANSACTION_TIMEOUTS(
             "braid.transactions.timed.out",
             Kind.COUNTER,
             "transactions",
-            "Transactions that this broker aborted because they were open for longer than their time-out."),
-    SHARD_QUEUE("braid.shard.thread.queue", Kind.GAUGE, "messages", "Messages that wait for a shard thread.", "thread"),
-    EVENT_LOOP_QUEUE("braid.eventloop.queue", Kind.GAUGE, "tasks", "Tasks that wait for an event loop.", "thread"),
-    READER_QUEUE("braid.reader.queue", Kind.GAUGE, "reads", "Reads that wait for a reader thread."),
+            "The number of transactions that this broker aborted because they exceeded their timeout."),
+    SHARD_QUEUE(
+            "braid.shard.thread.queue",
+            Kind.GAUGE,
+            "messages",
+            "The number of messages queued for a shard thread.",
+            "thread"),
+    EVENT_LOOP_QUEUE(
+            "braid.eventloop.queue", Kind.GAUGE, "tasks", "The number of tasks queued for an event loop.", "thread"),
+    READER_QUEUE("braid.reader.queue", Kind.GAUGE, "reads", "The number of reads queued for the reader threads."),
     PURGATORY(
             "braid.purgatory",
             Kind.GAUGE,
             "requests",
-            "Requests that wait, by kind: produce, fetch and watch; gateway: for another leader.",
+            "The number of waiting requests, by kind: produce, fetch, watch, or gateway (waiting for a"
+                    + " new leader).",
             "kind"),
-    FETCH_SESSIONS("braid.fetch.sessions", Kind.GAUGE, "sessions", "Incremental fetch sessions."),
+    FETCH_SESSIONS("braid.fetch.sessions", Kind.GAUGE, "sessions", "The number of incremental fetch sessions."),
     FETCH_BYTES_HELD(
-            "braid.fetch.held.bytes", Kind.GAUGE, "bytes", "Records read and not yet sent: fetch.inflight.max.bytes."),
+            "braid.fetch.held.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The memory held by records that were read but not yet sent, limited by fetch.inflight.max.bytes."),
 
     GATEWAY_BYTES_HELD(
             "braid.gateway.held.bytes",
             Kind.GAUGE,
             "bytes",
-            "Requests that gateways hold until another broker leads: gateway.hold.max.bytes."),
+            "The memory held by gateway requests that wait for a new leader, limited by gateway.hold.max.bytes."),
 
-    GROUPS("braid.groups", Kind.GAUGE, "groups", "Groups that this broker coordinates, every 10 s.", "type", "state"),
-    GROUP_REBALANCES("braid.groups.rebalances", Kind.COUNTER, "rebalances", "New generations and target assignments."),
+    GROUPS(
+            "braid.groups",
+            Kind.GAUGE,
+            "groups",
+            "The number of groups that this broker coordinates. Updated every 10 s.",
+            "type",
+            "state"),
+    GROUP_REBALANCES(
+            "braid.groups.rebalances",
+            Kind.COUNTER,
+            "rebalances",
+            "The number of rebalances: new generations and new target assignments."),
     GROUP_COMMIT_SECONDS(
-            "braid.groups.commit", Kind.TIMER, "s", "OffsetCommit requests, from the handler to the committed answer."),
-    GROUP_OFFSETS("braid.groups.commit.offsets", Kind.COUNTER, "offsets", "Partitions in OffsetCommit requests."),
+            "braid.groups.commit",
+            Kind.TIMER,
+            "s",
+            "The time from handling an OffsetCommit request until it is committed."),
+    GROUP_OFFSETS(
+            "braid.groups.commit.offsets",
+            Kind.COUNTER,
+            "offsets",
+            "The number of partitions in OffsetCommit requests."),
     GROUP_LOAD_SECONDS(
             "braid.groups.load",
             Kind.TIMER,
             "s",
-            "Loads of a partition of __consumer_offsets, after it came to be led."),
+            "The time to load a partition of __consumer_offsets after becoming its leader."),
     COORDINATOR_STATE(
             "braid.coordinator.state.bytes",
             Kind.GAUGE,
             "bytes",
-            "Estimated heap of the groups, offsets and transactional ids that this broker coordinates."),
+            "The estimated heap usage of the groups, offsets and transactional ids that this broker" + " coordinates."),
     COORDINATOR_BUDGET(
             "braid.coordinator.budget.bytes",
             Kind.GAUGE,
             "bytes",
-            "Limit on that estimate, from coordinator.state.max.heap.percent."),
+            "The limit for coordinator state, from coordinator.state.max.heap.percent."),
     COORDINATOR_REJECTIONS(
             "braid.coordinator.rejections",
             Kind.COUNTER,
             "rejections",
-            "Offsets, members, assignments and transactional ids that were rejected for lack of coordinator memory."),
+            "The number of offsets, members, assignments and transactional ids rejected for lack of"
+                    + " coordinator memory."),
     COORDINATOR_UNLOADED(
             "braid.coordinator.unloaded",
             Kind.GAUGE,
             "partitions",
-            "Coordinator partitions that are unavailable because their state exceeds coordinator.load.max.heap.percent."),
+            "The number of coordinator partitions that are unavailable because their state exceeds"
+                    + " coordinator.load.max.heap.percent."),
     GROUP_LAG(
             "braid.groups.lag",
             Kind.GAUGE,
             "records",
-            "From the committed offsets to the high watermarks, summed over the topic's partitions, for groups that this broker"
-                    + " coordinates; every 10 s, for at most 1,000 pairs of group and topic. The leaders are asked; a topic is left"
-                    + " out while one of them does not answer.",
+            "The lag of each group that this broker coordinates, summed over a topic's partitions."
+                    + " Updated every 10 s for at most 1,000 pairs of group and topic. A topic is omitted while one"
+                    + " of its leaders does not respond.",
             "group",
             "topic"),
 
-    METADATA_VERSION("braid.metadata.version", Kind.GAUGE, "index", "Raft index of the metadata image in use."),
-    TOPICS("braid.topics", Kind.GAUGE, "topics", "Topics of the cluster."),
-    CLUSTER_BROKERS("braid.cluster.brokers", Kind.GAUGE, "brokers", "Brokers that are registered, as this one knows."),
+    METADATA_VERSION("braid.metadata.version", Kind.GAUGE, "index", "The Raft index of the current metadata image."),
+    TOPICS("braid.topics", Kind.GAUGE, "topics", "The number of topics in the cluster."),
+    CLUSTER_BROKERS(
+            "braid.cluster.brokers",
+            Kind.GAUGE,
+            "brokers",
+            "The number of registered brokers, according to this broker's metadata."),
     CLUSTER_BROKERS_FENCED(
             "braid.cluster.brokers.fenced",
             Kind.GAUGE,
             "brokers",
-            "Registered brokers that are down or not ready; they lead nothing."),
-    CLUSTER_SHARDS("braid.cluster.shards", Kind.GAUGE, "shards", "Shards of the cluster, as this broker knows."),
-    CLUSTER_SHARDS_OFFLINE("braid.cluster.shards.offline", Kind.GAUGE, "shards", "Shards without a leader."),
+            "The number of registered brokers that are down or not ready. They lead no shards."),
+    CLUSTER_SHARDS(
+            "braid.cluster.shards",
+            Kind.GAUGE,
+            "shards",
+            "The number of shards in the cluster, according to this broker's metadata."),
+    CLUSTER_SHARDS_OFFLINE(
+            "braid.cluster.shards.offline", Kind.GAUGE, "shards", "The number of shards without a leader."),
     CLUSTER_SHARDS_UNDER_REPLICATED(
             "braid.cluster.shards.underreplicated",
             Kind.GAUGE,
             "shards",
-            "Shards of which not every replica is in sync."),
+            "The number of shards with at least one replica that is not in sync."),
     QUORUM_LEADER(
             "braid.quorum.leader",
             Kind.GAUGE,
             "node id",
-            "The leading controller; -1 when this node knows of none or is no controller itself."),
-    QUORUM_TERM("braid.quorum.term", Kind.GAUGE, "term", "Raft term of this controller."),
-    QUORUM_COMMIT_INDEX("braid.quorum.commit.index", Kind.GAUGE, "index", "Last committed entry of this controller."),
-    COMMAND_SECONDS("braid.quorum.command", Kind.TIMER, "s", "Metadata commands, from submit to applied."),
-    COMMAND_FAILURES("braid.quorum.command.failures", Kind.COUNTER, "commands", "Commands not known to be applied."),
+            "The active controller, or -1 if this node is not a controller or does not know the leader."),
+    QUORUM_TERM("braid.quorum.term", Kind.GAUGE, "term", "The Raft term of this controller."),
+    QUORUM_COMMIT_INDEX(
+            "braid.quorum.commit.index",
+            Kind.GAUGE,
+            "index",
+            "The index of the last committed entry on this controller."),
+    COMMAND_SECONDS(
+            "braid.quorum.command",
+            Kind.TIMER,
+            "s",
+            "The time from submitting a metadata command until it is applied."),
+    COMMAND_FAILURES(
+            "braid.quorum.command.failures",
+            Kind.COUNTER,
+            "commands",
+            "The number of metadata commands with an unknown outcome."),
     RATIS(
             "braid.ratis",
             Kind.GAUGE,
             "",
-            "What Ratis measures itself: its component and metric, value or number of events.",
+            "Ratis's own gauges and event counts, by component and metric.",
             "component",
             "metric");
 
-    /** How a meter is read, and how Prometheus names it. */
+    /** The type of a meter, which also determines its Prometheus suffix. */
     enum Kind {
         COUNTER,
         GAUGE,
@@ -275,7 +372,7 @@ enum Metric {
     private final String unit;
     private final String doc;
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> tags;
 
     Metric(String meter, Kind kind, String unit, String doc, String... tags) {
@@ -286,7 +383,7 @@ enum Metric {
         this.tags = List.of(tags);
     }
 
-    /** Micrometer's name. */
+    /** Returns the Micrometer name. */
     String meter() {
         return meter;
     }

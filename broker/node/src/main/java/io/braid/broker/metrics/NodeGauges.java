@@ -5,24 +5,20 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Levels that the components keep and a scrape reads. Until a component has bound its source a level is 0. A source is
- * called by the scraping thread: it must be cheap, thread-safe, and not throw.
+ * Gauges whose values come from the broker's components. A gauge is 0 until a component binds its source. The scraping
+ * thread calls the sources, so they must be cheap and thread-safe and must not throw.
  */
 public final class NodeGauges {
 
-    /** A level of the node as a whole. */
+    /** A gauge with one value per node. */
     public enum Level {
         REQUEST_BYTES_HELD(Metric.REQUEST_BYTES_HELD),
         LOG_BYTES(Metric.LOG_BYTES),
         SHARDS(Metric.SHARDS),
         SHARDS_LED(Metric.SHARDS_LED),
-        /** Partitions with data. */
         PARTITIONS(Metric.PARTITIONS),
-        /** Heap bytes of the tables, divided by the partitions with data. */
         PARTITION_HEAP_BYTES(Metric.PARTITION_HEAP),
-        /** Partitions with an open transaction, once for each. */
         OPEN_TRANSACTIONS(Metric.OPEN_TRANSACTIONS),
-        /** Records of a partition from the begin of an open transaction on, at most. */
         RECORDS_HELD_BACK(Metric.RECORDS_HELD_BACK),
         READER_QUEUE(Metric.READER_QUEUE),
         FETCH_SESSIONS(Metric.FETCH_SESSIONS),
@@ -46,7 +42,7 @@ public final class NodeGauges {
         }
     }
 
-    /** A level of each of several things: threads, kinds of waiting requests, log directories. */
+    /** A gauge with one value per thread, listener, kind of waiting request or log directory. */
     public enum Depth {
         SHARD_THREAD_QUEUE(Metric.SHARD_QUEUE),
         EVENT_LOOP_QUEUE(Metric.EVENT_LOOP_QUEUE),
@@ -73,12 +69,14 @@ public final class NodeGauges {
         }
     }
 
-    /** Replaces the source of a level. */
+    /** Replaces the source of a gauge. */
     public synchronized void bind(Level level, LongSupplier source) {
         sources.put(level, source);
     }
 
-    /** Adds the source of one thing, such as shard thread {@code "0"}; the first one bound under a name stays. */
+    /**
+     * Adds the source for one label value, such as shard thread {@code "0"}. The first source bound to a value remains.
+     */
     public void bind(Depth depth, String name, LongSupplier source) {
         meters.gauge(depth.metric, source, name);
     }

@@ -14,13 +14,13 @@ import java.io.IOException;
 import java.io.Writer;
 
 /**
- * Everything that a node measures. Components get the part that they report to. Thread-safe.
+ * All metrics of a node. Each component receives the part that it reports to. Thread-safe.
  *
- * <p>Make it before the quorum: Ratis announces only the registries that are made afterwards.
+ * <p>Create it before the quorum, because Ratis announces only the registries that are created afterward.
  */
 public final class NodeMetrics implements AutoCloseable {
 
-    /** The simpleclient registry, which Micrometer keeps beside that of Prometheus' newer client. */
+    /** The simpleclient registry, which Micrometer has deprecated in favor of the newer Prometheus client. */
     @SuppressWarnings("deprecation")
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
@@ -59,63 +59,52 @@ public final class NodeMetrics implements AutoCloseable {
         gc.bindTo(registry);
     }
 
-    /** For the servers: requests by API, connections by listener. */
     public RequestMetrics requests() {
         return requests;
     }
 
-    /** For the log directories, and for the shards that append and read. */
     public LogMetrics log() {
         return log;
     }
 
-    /** For components that keep a level, such as the length of a queue. */
     public NodeGauges gauges() {
         return gauges;
     }
 
-    /** For the broker's session with the quorum. */
     public CommandMetrics commands() {
         return commands;
     }
 
-    /** For the group coordinator. */
     public GroupMetrics groups() {
         return groups;
     }
 
-    /** For the transaction coordinator. */
     public TransactionMetrics transactions() {
         return transactions;
     }
 
-    /** For the log cleaner. */
     public CleanerMetrics cleaner() {
         return cleaner;
     }
 
-    /** For the handlers that write and read records for clients. */
     public TrafficMetrics traffic() {
         return traffic;
     }
 
-    /** For what keeps clients within their quotas. */
     public QuotaMetrics quotas() {
         return quotas;
     }
 
-    /** The last hour, for the console. */
     public TrafficHistory history() {
         return history;
     }
 
-    /** Writes all meters in Prometheus' text format, version 0.0.4. */
+    /** Writes all meters in the Prometheus text format, version 0.0.4. */
     public void scrape(Writer writer) throws IOException {
         ratis.refresh();
         registry.scrape(writer);
     }
 
-    /** For tests and for meters of a component's own. */
     MeterRegistry registry() {
         return registry;
     }

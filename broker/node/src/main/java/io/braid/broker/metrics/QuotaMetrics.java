@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The quotas of which most is used, as a share of what they allow: twenty rates and twenty numbers, so that a million clients make no more
- * series than that. Thread-safe.
+ * Publishes the quotas that are closest to their limits: twenty rates and twenty totals, so that the number of series
+ * does not depend on the number of clients. Thread-safe.
  */
 public final class QuotaMetrics implements QuotaListener {
     static final int SHOWN = 20;
@@ -27,9 +27,9 @@ public final class QuotaMetrics implements QuotaListener {
 
     private record Rate(String holder, String quota, double limit) {}
 
-    /** Written by some of the threads; guarded by itself. */
+    /** The counts from a subset of the threads; guarded by itself. */
     private static final class Stripe {
-        /** Amounts as the time for which the quota would allow them, which makes all kinds comparable. */
+        /** Usage expressed as the time in which the quota would allow it, so that all kinds of quota are comparable. */
         final HeavyHitters<Rate> used = new HeavyHitters<>(KEPT);
 
         final HeavyHitters<Rate> waits = new HeavyHitters<>(KEPT);
@@ -66,9 +66,9 @@ public final class QuotaMetrics implements QuotaListener {
     }
 
     /**
-     * Shows what was used since the last call, and what there is. One caller at a time.
+     * Publishes the rates since the last call and the current totals. Must not be called concurrently.
      *
-     * @param nanos since the last call
+     * @param nanos the time since the last call
      */
     public void publish(long nanos, Collection<QuotaLevel> levels) {
         Map<Rate, Long> usedNs = new HashMap<>();
@@ -82,7 +82,7 @@ public final class QuotaMetrics implements QuotaListener {
                         one.getValue() / SECOND_NS * one.getKey().limit() / seconds,
                         one.getKey().limit()))
                 .toList();
-        // A quota that was changed meanwhile has two of them; a series has one value.
+        // A quota that changed during the interval appears twice, but a series can have only one value.
         Map<Tags, QuotaLevel> shown = new HashMap<>();
         Stream.of(rates, levels).forEach(all -> all.stream()
                 .sorted(Comparator.comparingDouble((QuotaLevel one) -> one.has() / one.limit())

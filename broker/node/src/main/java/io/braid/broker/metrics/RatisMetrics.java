@@ -17,8 +17,8 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 
 /**
- * What Ratis measures: its Dropwizard registries come and go with its servers, so their numbers are read anew at each
- * {@link #refresh()}. Thread-safe.
+ * Exposes Ratis's own metrics. Its Dropwizard registries come and go with its servers, so each {@link #refresh()} lists
+ * them again. Thread-safe.
  */
 final class RatisMetrics implements AutoCloseable {
 
@@ -34,7 +34,7 @@ final class RatisMetrics implements AutoCloseable {
         MetricRegistries.global().addReporterRegistration(onMade, onRemoved);
     }
 
-    /** Finds the metrics there are now; before each scrape. */
+    /** Discovers the current metrics. Call before each scrape. */
     void refresh() {
         List<MultiGauge.Row<?>> found = new ArrayList<>();
         for (RatisMetricRegistry registry : live) {

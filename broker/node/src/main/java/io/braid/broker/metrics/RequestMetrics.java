@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Requests by API and connections by listener. The meters of an API are made at its first request, so that a node shows
- * only what it is asked. Called on event loops.
+ * Metrics for requests by API and for connections by listener. An API's meters are created on its first request, so
+ * unused APIs have no series. Called on event loops.
  */
 public final class RequestMetrics implements NetworkListener {
 
@@ -68,7 +68,7 @@ public final class RequestMetrics implements NetworkListener {
         of(api.key(), api.name()).onCompleted(responseBytes, handlerNs, totalNs);
     }
 
-    /** A partition of an answer has an error code. */
+    /** Records an error code for one partition of a response. */
     void onError(ApiKeys api, Errors error) {
         of(api.id, api.name()).onError(error.code(), error.name());
     }

@@ -13,12 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** What went through this node in the last hour, as a page can draw it without a database. Thread-safe. */
+/** Keeps the last hour of this node's traffic, so that the console can plot it without a database. Thread-safe. */
 public final class TrafficHistory implements RecentTraffic {
     private static final int POINTS = 360;
     private static final double SHARE = 0.99;
 
-    /** How a series is made of what meters count. */
     private enum Series {
         BYTES_IN("bytesIn"),
         BYTES_OUT("bytesOut"),
@@ -35,7 +34,7 @@ public final class TrafficHistory implements RecentTraffic {
     }
 
     private final MeterRegistry registry;
-    private final ArrayDeque<Map<Series, Double>> points = new ArrayDeque<>(); // guarded by this, and the rest too
+    private final ArrayDeque<Map<Series, Double>> points = new ArrayDeque<>(); // guarded by this, like the fields below
     private Map<Series, Double> counted = Map.of();
     private final Map<String, double[]> latencies = new LinkedHashMap<>();
     private long lastMs;
@@ -45,7 +44,7 @@ public final class TrafficHistory implements RecentTraffic {
         this.registry = registry;
     }
 
-    /** Adds a point; to be called every {@link #STEP_MS}. */
+    /** Adds a sample. Call every {@link #STEP_MS} ms. */
     public synchronized void sample(long nowMs) {
         double seconds = Math.max(1, nowMs - lastMs) / 1e3;
         Map<Series, Double> now = new EnumMap<>(Series.class);
@@ -84,7 +83,7 @@ public final class TrafficHistory implements RecentTraffic {
         return all;
     }
 
-    /** Of 99 in 100 requests since the last point, the bucket that the slowest is in; 0 without any. */
+    /** Returns the histogram bucket of the 99th percentile since the last sample, or 0 if there were no requests. */
     private double latency(String api) {
         Timer timer =
                 registry.find(Metric.REQUEST_SECONDS.meter()).tag("api", api).timer();

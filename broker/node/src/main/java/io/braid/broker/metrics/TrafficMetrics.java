@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Which shards and partitions clients write to and read from most, as bytes a second over the last interval: ten of each, so
- * that a million partitions make no more series than ten. Thread-safe.
+ * Publishes the ten shards and ten partitions with the highest produce and fetch rates, so that the number of series
+ * does not depend on the number of partitions. Thread-safe.
  */
 public final class TrafficMetrics implements TrafficListener {
 
@@ -30,7 +30,7 @@ public final class TrafficMetrics implements TrafficListener {
 
     private record Partition(Uuid topicId, int partition) {}
 
-    /** Written by some of the threads; guarded by itself. */
+    /** The counts from a subset of the threads; guarded by itself. */
     private static final class Stripe {
         final HeavyHitters<Partition> partitions = new HeavyHitters<>(KEPT_PARTITIONS);
         final HeavyHitters<Integer> shards = new HeavyHitters<>(KEPT_SHARDS);
@@ -46,7 +46,7 @@ public final class TrafficMetrics implements TrafficListener {
         }
     }
 
-    /** One direction. */
+    /** The traffic in one direction. */
     private static final class Flow {
         final Tags direction;
         final List<Stripe> stripes = new ArrayList<>();
@@ -72,8 +72,8 @@ public final class TrafficMetrics implements TrafficListener {
     private final MultiGauge shards;
 
     /**
-     * @param readBytes told of every read
-     * @param requests told of every error
+     * @param readBytes receives the size of every read
+     * @param requests receives every error
      */
     TrafficMetrics(MeterRegistry registry, LongConsumer readBytes, RequestMetrics requests) {
         this.readBytes = readBytes;
@@ -99,10 +99,10 @@ public final class TrafficMetrics implements TrafficListener {
     }
 
     /**
-     * Shows what was counted since the last call. One caller at a time.
+     * Publishes the rates since the last call. Must not be called concurrently.
      *
-     * @param nanos since the last call
-     * @param names of topics; those that are gone are left out
+     * @param nanos the time since the last call
+     * @param names resolves topic names; deleted topics are omitted
      */
     public void publish(long nanos, Function<Uuid, Optional<String>> names) {
         List<MultiGauge.Row<?>> partitionRows = new ArrayList<>();

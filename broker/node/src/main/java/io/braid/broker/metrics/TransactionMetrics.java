@@ -4,7 +4,7 @@ import io.braid.broker.transaction.coordinator.TransactionEvents;
 import io.micrometer.core.instrument.Counter;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Transactions that this broker coordinates. Thread-safe. */
+/** Metrics for the transactions that this broker coordinates. Thread-safe. */
 public final class TransactionMetrics implements TransactionEvents {
     private static final long MS_PER_SECOND = 1000;
 

@@ -1,9 +1,8 @@
 /**
- * What the node measures, and the HTTP listener that shows it.
+ * The node's metrics.
  *
- * <p>{@link io.braid.broker.metrics.NodeMetrics} makes every meter once, at start, from the list in {@link
- * io.braid.broker.metrics.Metric}; the parts it is made of are handed to the components that report to them. Reporting
- * never looks anything up by tag: meters lie in arrays by API key or thread. Everything here may be called from any
- * thread.
+ * <p>{@link io.braid.broker.metrics.NodeMetrics} creates the meters that {@link io.braid.broker.metrics.Metric} lists,
+ * and hands each component the part that it reports to. Recording a value never looks up a meter by tag, because meters
+ * are stored in arrays indexed by API key or thread. Any thread may call these classes.
  */
 package io.braid.broker.metrics;

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 class ProcessLoggingTest {
 
     @Test
-    void logbackFindsIt() {
+    void logbackDiscoversTheConfigurator() {
         assertThat(ServiceLoader.load(Configurator.class)).hasAtLeastOneElementOfType(ProcessLogging.class);
     }
 
     @Test
-    void logsWhatAnOperatorWantsToKnow() {
+    void defaultLevelsSuitOperators() {
         LoggerContext context = new LoggerContext();
 
         assertThat(new ProcessLogging().configure(context))
@@ -32,7 +32,7 @@ class ProcessLoggingTest {
     }
 
     @Test
-    void lineHasKeysAndValuesAndAStackTraceBehindIt() {
+    void lineHasKeyValuePairsFollowedByTheStackTrace() {
         LoggerContext context = new LoggerContext();
         LoggingEvent event = new LoggingEvent(
                 "x",

@@ -1,6 +1,7 @@
 package io.braid.broker.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -8,7 +9,6 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,10 +54,7 @@ class RepetitionFilterTest {
         other.warn("moved shard=2");
         assertThat(lines).contains("WARN refused connection=1", "WARN moved shard=1", "WARN moved shard=2");
 
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (lines.size() < 4 && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        await().atMost(1, TimeUnit.MINUTES).until(() -> lines.size() >= 4);
         assertThat(lines).contains("WARN refused connection=20 repeated=19");
     }
 }

@@ -23,12 +23,12 @@ class RepetitionsTest {
         "no number, no number",
         "'', ''"
     })
-    void aKindIsTheLineWithoutItsNumbers(String line, String kind) {
+    void kindIsTheLineWithoutItsNumbers(String line, String kind) {
         assertThat(Repetitions.kindOf(line)).isEqualTo(kind);
     }
 
     @Test
-    void ofALongLineTheBeginningCounts() {
+    void kindUsesOnlyTheStartOfALongLine() {
         assertThat(Repetitions.kindOf("x".repeat(10_000))).hasSizeLessThan(1_000);
     }
 
@@ -45,7 +45,7 @@ class RepetitionsTest {
     }
 
     @Test
-    void aKindThatGoesOnIsToldOfLessAndLessOften() {
+    void persistentKindIsReportedAtGrowingIntervals() {
         isNew("a", 0);
         List<Integer> told = new ArrayList<>();
         for (int ms = 1; ms <= 1600; ms++) {
@@ -60,7 +60,7 @@ class RepetitionsTest {
     }
 
     @Test
-    void aKindThatPausesIsNewAgain() {
+    void kindIsNewAgainAfterAPause() {
         isNew("a", 0);
         assertThat(lines.due(100)).isEmpty();
         assertThat(lines.isEmpty()).isTrue();
@@ -68,7 +68,7 @@ class RepetitionsTest {
     }
 
     @Test
-    void whatIsKeptIsLimited() {
+    void numberOfTrackedKindsIsLimited() {
         for (int i = 0; i < 2 * Repetitions.MAX_KINDS; i++) {
             assertThat(isNew("x".repeat(i % 390) + "y".repeat(i / 390), 0)).isTrue();
         }

@@ -30,7 +30,7 @@ class HeavyHittersTest {
     }
 
     @Test
-    void keyThatTakesAnothersPlaceIsShownWithWhatItSurelyHas() {
+    void replacingKeyReportsOnlyItsGuaranteedSum() {
         HeavyHitters<String> hitters = new HeavyHitters<>(2);
         hitters.add("a", 10);
         hitters.add("b", 4);
@@ -56,7 +56,7 @@ class HeavyHittersTest {
 
         assertThat(found).hasSizeLessThanOrEqualTo(capacity);
         found.forEach((key, sum) -> assertThat(sum).isBetween(1L, exact.get(key)));
-        // A key with more than twice the largest error has something left once the error is taken off.
+        // A key whose sum exceeds twice the maximum error is still reported after the error is subtracted.
         exact.forEach((key, sum) -> {
             if (sum > 2 * total / capacity) {
                 assertThat(found).containsKey(key);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class MetersTest {
 
     @Test
-    void counterGoesOnAfterACollection() {
+    void counterSurvivesGarbageCollection() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         Meters meters = new Meters(registry);
         LongAdder sum = new LongAdder();
@@ -31,7 +31,7 @@ class MetersTest {
         }
     }
 
-    /** In a method of its own, so that no local variable keeps the source. */
+    /** Runs in a separate method, so that no local variable keeps the source alive. */
     private static WeakReference<DoubleSupplier> counter(Meters meters, LongAdder sum) {
         DoubleSupplier source = sum::sum;
         meters.counter(Metric.APPEND_BYTES, source);

@@ -64,7 +64,7 @@ class MetricsPageTest {
     }
 
     @Test
-    void pageIsWhatTheMetersSay() throws IOException {
+    void pageMatchesTheMeters() throws IOException {
         GeneratedPage.check("reference/metrics.md", MetricsPage.text());
     }
 
@@ -95,7 +95,7 @@ class MetricsPageTest {
     }
 
     @Test
-    void prometheusSeesTheNamesOfThePage() throws IOException {
+    void prometheusExposesTheDocumentedNames() throws IOException {
         try (NodeMetrics metrics = new NodeMetrics()) {
             useEverything(metrics);
 
@@ -123,7 +123,7 @@ class MetricsPageTest {
     }
 
     @Test
-    void vendorKeysHaveMetersOfTheirOwn() {
+    void vendorKeysHaveSeparateMeters() {
         try (NodeMetrics metrics = new NodeMetrics()) {
             ApiCatalog catalog = ApiCatalog.builder()
                     .kafka(ApiKeys.PRODUCE)

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Alert rules and dashboards ask for metrics that a node has, and each alert has a page that says what to do. */
+/** Checks that alert rules and dashboards query only existing metrics, and that each alert has a runbook. */
 class MonitoringFilesTest {
 
     private static final Path ROOT = Path.of("../..");
@@ -37,7 +37,7 @@ class MonitoringFilesTest {
         return files;
     }
 
-    /** What a file asks Prometheus for. */
+    /** Returns the metric names that a file queries. */
     private static Set<String> names(Path file) throws IOException {
         StringBuilder expressions = new StringBuilder();
         if (file.toString().endsWith(".json")) {
@@ -58,7 +58,7 @@ class MonitoringFilesTest {
         return names;
     }
 
-    /** Whether a scrape of a node can have a series of that name. */
+    /** Returns whether a node can expose a series with this name. */
     private static boolean exists(String name) {
         for (Metric metric : Metric.values()) {
             String family = MetricsPage.prometheusName(metric.meter(), metric.kind());
@@ -68,7 +68,7 @@ class MonitoringFilesTest {
                 return true;
             }
         }
-        // Micrometer adds units to the JVM's.
+        // Micrometer appends units to the names of JVM metrics.
         return JvmMetric.ALL.stream()
                 .anyMatch(
                         metric -> name.matches(
@@ -78,7 +78,7 @@ class MonitoringFilesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void everyMetricThatIsAskedForExists(Path file) throws IOException {
+    void everyQueriedMetricExists(Path file) throws IOException {
         Set<String> names = names(file);
 
         assertThat(names).isNotEmpty().allMatch(MonitoringFilesTest::exists);
@@ -95,7 +95,7 @@ class MonitoringFilesTest {
         "jvm_gc_pause_seconds_sum, true",
         "jvm_gc_paws_seconds_sum, false",
     })
-    void namesAreThoseOfTheTextFormat(String name, boolean known) {
+    void namesFollowTheTextFormat(String name, boolean known) {
         assertThat(exists(name)).isEqualTo(known);
     }
 

@@ -42,10 +42,10 @@ class QuotaMetricsTest {
     }
 
     @Test
-    void thoseThatAreUsedMostAreShownHoweverManyThereAre() throws IOException {
+    void onlyTheMostUsedQuotasArePublished() throws IOException {
         try (NodeMetrics metrics = new NodeMetrics()) {
             for (int user = 0; user < 1_000; user++) {
-                // Much of a little counts for more than a little of much.
+                // Usage is ranked relative to the limit.
                 metrics.quotas().used("user=" + user, "consumer_byte_rate", 1_000, user == 3 ? 1_000 : 1e9, 0);
             }
             metrics.quotas().publish(TWO_SECONDS_NS, List.of());

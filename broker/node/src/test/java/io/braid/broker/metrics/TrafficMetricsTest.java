@@ -25,7 +25,7 @@ class TrafficMetricsTest {
     }
 
     @Test
-    void bytesOfTheLastIntervalAreShownASecond() throws IOException {
+    void lastIntervalIsPublishedAsBytesPerSecond() throws IOException {
         try (NodeMetrics metrics = new NodeMetrics()) {
             TrafficMetrics traffic = metrics.traffic();
             traffic.produced(TOPIC, 7, 65_537, 300);
@@ -46,7 +46,7 @@ class TrafficMetricsTest {
     }
 
     @Test
-    void seriesAreFewHoweverManyPartitionsThereAre() throws IOException {
+    void numberOfSeriesIsIndependentOfPartitions() throws IOException {
         try (NodeMetrics metrics = new NodeMetrics()) {
             for (int partition = 0; partition < 1000; partition++) {
                 metrics.traffic().produced(TOPIC, partition, partition, partition < 3 ? 100_000 : 1);
@@ -63,7 +63,7 @@ class TrafficMetricsTest {
     }
 
     @Test
-    void topicsThatAreGoneAreLeftOut() throws IOException {
+    void deletedTopicsAreOmitted() throws IOException {
         try (NodeMetrics metrics = new NodeMetrics()) {
             metrics.traffic().produced(GONE, 0, 5, 100);
             metrics.traffic().publish(1_000_000_000L, TrafficMetricsTest::name);
@@ -74,7 +74,7 @@ class TrafficMetricsTest {
     }
 
     @Test
-    void readsAreSummedUp() throws IOException {
+    void readsAreSummed() throws IOException {
         try (NodeMetrics metrics = new NodeMetrics()) {
             metrics.traffic().fetched(TOPIC, 0, 0, 1234);
             StringWriter text = new StringWriter();
