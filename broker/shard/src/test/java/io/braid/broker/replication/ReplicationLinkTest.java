@@ -2,6 +2,7 @@ package io.braid.broker.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.config.CopyLimits;
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
@@ -25,9 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.Timeout;
 /** Tests both sides of replication over a socket, with in-memory shards. */
 @Timeout(180)
 class ReplicationLinkTest {
+    private static final ConditionFactory WAIT =
+            await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofMinutes(3));
     private static final int LEADER = 1;
     private static final int FOLLOWER = 2;
     private static final long FOLLOWER_EPOCH = 20;
@@ -145,7 +148,7 @@ class ReplicationLinkTest {
         for (int i = 0; i < 50; i++) {
             leader.append(7, 5, i);
             long end = i + 1L;
-            await(() -> leader.acked(7, FOLLOWER) == end);
+            WAIT.until(() -> leader.acked(7, FOLLOWER) == end);
         }
         assertThat(follower.entries(7)).isEqualTo(leader.entries(7));
     }
@@ -154,9 +157,9 @@ class ReplicationLinkTest {
     void commitLsnArrivesWithoutEntries() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
-        await(() -> leader.acked(7, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
         leader.commit(7, 1);
-        await(() -> follower.commitLsn(7) == 1);
+        WAIT.until(() -> follower.commitLsn(7) == 1);
     }
 
     @Test
@@ -172,7 +175,7 @@ class ReplicationLinkTest {
             }
         }
         for (int shard : shards) {
-            await(() -> leader.acked(shard, FOLLOWER) == 500);
+            WAIT.until(() -> leader.acked(shard, FOLLOWER) == 500);
             assertThat(follower.entries(shard)).isEqualTo(leader.entries(shard));
         }
     }
@@ -185,7 +188,7 @@ class ReplicationLinkTest {
         for (int i = 0; i < 100; i++) {
             leader.append(2, 5, i);
             long end = i + 1L;
-            await(() -> leader.acked(2, FOLLOWER) == end);
+            WAIT.until(() -> leader.acked(2, FOLLOWER) == end);
         }
     }
 
@@ -200,11 +203,11 @@ class ReplicationLinkTest {
             leader.append(shard, 5, 1);
         }
         for (int shard : shards) {
-            await(() -> leader.acked(shard, FOLLOWER) == 1);
+            WAIT.until(() -> leader.acked(shard, FOLLOWER) == 1);
         }
-        await(() -> received.get() - completed.get() == 1);
+        WAIT.until(() -> received.get() - completed.get() == 1);
         int before = received.get();
-        await(() -> received.get() >= before + 4); // Lets a few waits time out.
+        WAIT.until(() -> received.get() >= before + 4); // Lets a few waits time out.
         assertThat(received.get() - completed.get()).isLessThanOrEqualTo(1);
     }
 
@@ -218,20 +221,20 @@ class ReplicationLinkTest {
         follower.append(7, 2, 101);
         leader.append(7, 4, 200);
         follow(LONG_WAIT_MS, 7);
-        await(() -> follower.entries(7).equals(leader.entries(7)));
-        await(() -> leader.acked(7, FOLLOWER) == 4);
+        WAIT.until(() -> follower.entries(7).equals(leader.entries(7)));
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 4);
     }
 
     @Test
     void lostConnectionIsReestablished() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
-        await(() -> leader.acked(7, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
         int port = server.localAddress().getPort();
         server.close(Duration.ZERO);
         leader.append(7, 5, 2);
-        await(() -> bound(port));
-        await(() -> leader.acked(7, FOLLOWER) == 2);
+        WAIT.until(() -> bound(port));
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 2);
         assertThat(follower.entries(7)).isEqualTo(leader.entries(7));
     }
 
@@ -239,26 +242,26 @@ class ReplicationLinkTest {
     void rejectedShardIsRetried() {
         follow(LONG_WAIT_MS, 7, 8);
         leader.append(7, 5, 1);
-        await(() -> leader.acked(7, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
         leader.refuse(7, Errors.NOT_LEADER_OR_FOLLOWER);
         leader.append(8, 5, 1);
-        await(() -> leader.acked(8, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(8, FOLLOWER) == 1);
         leader.refuse(7, Errors.NONE);
         leader.append(7, 5, 2);
-        await(() -> leader.acked(7, FOLLOWER) == 2);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 2);
     }
 
     @Test
     void initiallyRejectedShardIsReplicatedLater() {
         leader.refuse(7, Errors.UNKNOWN_LEADER_EPOCH);
         follow(LONG_WAIT_MS, 7);
-        await(() -> completed.get() >= 2);
+        WAIT.until(() -> completed.get() >= 2);
         leader.refuse(7, Errors.NONE);
-        await(() -> leader.acked(7, FOLLOWER) == 0);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 0);
         for (int i = 0; i < 3; i++) {
             leader.append(7, 5, i);
             long end = i + 1L;
-            await(() -> leader.acked(7, FOLLOWER) == end);
+            WAIT.until(() -> leader.acked(7, FOLLOWER) == end);
         }
     }
 
@@ -267,7 +270,7 @@ class ReplicationLinkTest {
         leaderKnows.apply(FakeMembership.broker(FOLLOWER, FOLLOWER_EPOCH + 1, 1));
         leader.append(7, 5, 1);
         follow(100, 7);
-        await(() -> completed.get() >= 2); // Rejected, then retried.
+        WAIT.until(() -> completed.get() >= 2); // Rejected, then retried.
         assertThat(leader.acked(7, FOLLOWER)).isEqualTo(-1);
         assertThat(follower.entries(7)).isEmpty();
     }
@@ -276,13 +279,13 @@ class ReplicationLinkTest {
     void sessionEndsWhenTheFollowerReregisters() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
-        await(() -> leader.acked(7, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
         leaderKnows.apply(FakeMembership.broker(FOLLOWER, FOLLOWER_EPOCH + 1, 1));
         handler.onImage(leaderKnows.image());
         int before = completed.get();
-        await(() -> completed.get() > before);
+        WAIT.until(() -> completed.get() > before);
         leader.append(7, 5, 2);
-        await(() -> completed.get() > before + 2);
+        WAIT.until(() -> completed.get() > before + 2);
         assertThat(leader.acked(7, FOLLOWER)).isEqualTo(1);
     }
 
@@ -294,9 +297,9 @@ class ReplicationLinkTest {
         followerKnows.apply();
         leader.append(7, 5, 1);
         follow(LONG_WAIT_MS, 7);
-        await(() -> late.versionSeen() == followerKnows.image().version());
+        WAIT.until(() -> late.versionSeen() == followerKnows.image().version());
         late.apply(FakeMembership.broker(FOLLOWER, FOLLOWER_EPOCH, 1));
-        await(() -> leader.acked(7, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
     }
 
     @Test
@@ -306,7 +309,7 @@ class ReplicationLinkTest {
             leader.append(7, 5, i);
             links.follow(7, LEADER, 5, i % 2 == 0);
             long end = i + 1L;
-            await(() -> leader.acked(7, FOLLOWER) == end);
+            WAIT.until(() -> leader.acked(7, FOLLOWER) == end);
         }
         assertThat(follower.entries(7)).isEqualTo(leader.entries(7));
     }
@@ -315,23 +318,13 @@ class ReplicationLinkTest {
     void newLeaderEpochIsFollowed() {
         follow(LONG_WAIT_MS, 7);
         leader.append(7, 5, 1);
-        await(() -> leader.acked(7, FOLLOWER) == 1);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
         leader.lead(7, 6);
         leader.append(7, 6, 2);
         follower.follow(7, LEADER, 6);
         links.follow(7, LEADER, 6, true);
-        await(() -> leader.acked(7, FOLLOWER) == 2);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 2);
         links.unfollow(7);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            try {
-                Thread.sleep(1);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
     }
 
     /** Fails the test if a snapshot is copied. */

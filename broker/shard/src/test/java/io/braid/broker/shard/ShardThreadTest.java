@@ -1,7 +1,9 @@
 package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -93,9 +95,10 @@ class ShardThreadTest {
     void noTaskRunsInlineBeforeStartWithinAnotherTaskOrAfterStop() {
         assertThat(thread.runHere(ran::incrementAndGet)).isFalse();
         thread.start();
-        while (!thread.runHere(() -> thread.runHere(ran::incrementAndGet))) {
-            LockSupport.parkNanos(10_000);
-        }
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> thread.runHere(() -> thread.runHere(ran::incrementAndGet)));
         thread.stop();
 
         assertThat(thread.runHere(ran::incrementAndGet)).isFalse();

@@ -70,7 +70,7 @@ class ShardsReplicationTest {
         ReplicaFetch fetch = at.fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
         CompletableFuture<ReplicaAnswer> replaced = brokers.waitingFetch(fetch, interest);
         CompletableFuture<ReplicaAnswer> waiting = brokers.waitingFetch(fetch, interest);
-        TwoBrokers.await(() -> commits.contains(at.fetchLsn()));
+        TwoBrokers.WAIT.until(() -> commits.contains(at.fetchLsn()));
         assertThat(waiting).isNotDone();
 
         var unusedToo = brokers.append(TestBatches.plain(0, 3, 2));
@@ -144,7 +144,7 @@ class ShardsReplicationTest {
                         .replication()
                         .acknowledge(acked.fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 0)))
                 .isTrue();
-        TwoBrokers.await(() -> commits.contains(end));
+        TwoBrokers.WAIT.until(() -> commits.contains(end));
         assertThat(waiting).isNotDone();
     }
 
@@ -429,7 +429,7 @@ class ShardsReplicationTest {
         brokers.follower = brokers.reopen(brokers.follower, brokers.followerId(), TwoBrokers.NO_ROOM);
         brokers.apply();
         CompletableFuture<PartitionAppend> ack = brokers.append(TestBatches.plain(0, 3, 1));
-        TwoBrokers.await(() -> brokers.fetchIsRefused());
+        TwoBrokers.WAIT.until(() -> brokers.fetchIsRefused());
 
         brokers.awaitInSync(1);
 
@@ -447,7 +447,7 @@ class ShardsReplicationTest {
                 brokers.append(TestBatches.plain(0, 3, 1)).get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
 
         assertThat(refused.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        TwoBrokers.await(() -> brokers.leaderId() == 3 - full);
+        TwoBrokers.WAIT.until(() -> brokers.leaderId() == 3 - full);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -21,6 +22,7 @@ import io.braid.log.config.LogListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * The shards of two brokers, one of which leads, with real logs and threads. Fetches and responses pass between them
@@ -40,6 +41,10 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class TwoBrokers implements AutoCloseable {
     static final long TIMEOUT_S = 60;
+    static final ConditionFactory WAIT = await().pollInSameThread()
+            .pollDelay(Duration.ZERO)
+            .pollInterval(Duration.ofMillis(1))
+            .atMost(Duration.ofSeconds(TIMEOUT_S));
 
     static final LogConfig NO_ROOM = LogConfig.defaults().withMinFreeBytes(Long.MAX_VALUE / 2);
 
@@ -183,28 +188,17 @@ final class TwoBrokers implements AutoCloseable {
         }
     }
 
-    static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
-
     void awaitInSync(int members) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-        while (controller.image().shard(shard).orElseThrow().isr().size() != members) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            replicateIf(members == 2);
-            LockSupport.parkNanos(1_000_000);
-        }
+        WAIT.until(() -> {
+            if (controller.image().shard(shard).orElseThrow().isr().size() == members) {
+                return true;
+            }
+            if (members == 2) {
+                replicate();
+            }
+            return false;
+        });
         apply();
-    }
-
-    private void replicateIf(boolean wanted) throws Exception {
-        if (wanted) {
-            replicate();
-        }
     }
 
     CompletableFuture<PartitionAppend> append(PartitionAppend append) {

@@ -44,7 +44,7 @@ class UndecidedDeletionTest {
                     (broker, api, request, timeout) -> CompletableFuture.failedFuture(new AssertionError(request)),
                     this::nowMs)) {
                 // A round reads the clock at most twice, so the round of the decision has ended after three reads.
-                TwoBrokers.await(() -> {
+                TwoBrokers.WAIT.until(() -> {
                     emptyTopics.poll();
                     return clockReadsAfterDecision.get() >= 3;
                 });
