@@ -51,6 +51,7 @@
     <netty.version>4.2.20.Final</netty.version>
     <!-- The ones that kafka-clients is built with. -->
     <jackson.version>2.21.7</jackson.version>
+    <bouncycastle.version>1.83</bouncycastle.version>
     <jose4j.version>0.9.6</jose4j.version>
     <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
     <palantir-java-format.version>2.66.0</palantir-java-format.version>
@@ -130,6 +131,7 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>

@@ -15,6 +15,8 @@
     <!-- kafka-clients needs these two to validate signed tokens. -->
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <!-- Loaded on demand, to issue certificates and to convert private keys to unencrypted PKCS #8. -->
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
   </dependencies>
 
   <build>

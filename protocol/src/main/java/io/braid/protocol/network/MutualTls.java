@@ -12,10 +12,20 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Certificates among our own nodes: each side shows one and wants one that the authority signed; who connects also looks
@@ -25,6 +35,8 @@ import java.util.List;
  * @param client for those who connect to it
  */
 public record MutualTls(SslContext server, SslContext client) {
+    private static final Pattern KEY = Pattern.compile("-BEGIN [A-Z0-9 ]*PRIVATE KEY-++([^-]*+)-++END ");
+
     /**
      * Reads PEM files.
      *
@@ -40,23 +52,48 @@ public record MutualTls(SslContext server, SslContext client) {
                 requireBytesOfPem(file);
             }
             SslProvider provider = provider(files[0]);
+            PrivateKey privateKey = privateKey(key);
+            X509Certificate[] chain = NettyPem.certificates(files[0]);
             return new MutualTls(
-                    SslContextBuilder.forServer(files[0], files[1])
+                    SslContextBuilder.forServer(privateKey, chain)
                             .sslProvider(provider)
                             .trustManager(files[2])
                             .clientAuth(ClientAuth.REQUIRE)
                             .build(),
                     SslContextBuilder.forClient()
                             .sslProvider(provider)
-                            .keyManager(files[0], files[1])
+                            .keyManager(privateKey, chain)
                             .trustManager(files[2])
                             .build());
-        } catch (IOException | CertificateException | RuntimeException e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IOException(
                     "TLS with " + key + ", " + certificate + " and " + authority + ": " + e.getMessage(), e);
         } catch (StackOverflowError e) { // in a regular expression of Netty's parser
             throw new IOException("TLS with " + key + ", " + certificate + " and " + authority
                     + ": a file has too much whitespace around a PEM block");
+        }
+    }
+
+    /** Netty would parse a key file with Bouncy Castle's provider, whose initialization slows down the start of a node. */
+    private static PrivateKey privateKey(Path file) throws IOException, NoSuchAlgorithmException {
+        Matcher block = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        if (block.find()) {
+            var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(block.group(1)));
+            for (String algorithm : List.of("RSA", "EC", "EdDSA", "DSA")) {
+                try {
+                    return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
+                } catch (InvalidKeySpecException e) {
+                    // The key has another algorithm or is corrupt.
+                }
+            }
+        }
+        throw new IOException(file.getFileName() + " contains no valid, unencrypted PKCS #8 private key");
+    }
+
+    /** Exposes Netty's protected certificate parser. */
+    private abstract static class NettyPem extends SslContext {
+        static X509Certificate[] certificates(File file) throws CertificateException {
+            return toX509Certificates(file);
         }
     }
 

@@ -11,43 +11,46 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Date;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.CertIOException;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * A certificate authority that issues X.509 certificates (RFC 5280) with P-256 keys. The JDK can parse certificates but
- * has no public API to create them. Immutable.
+ * has no public API to create them, so Bouncy Castle encodes them and the JDK signs them. Immutable.
  */
 public final class CertificateAuthority {
-    private static final byte[] ECDSA_WITH_SHA256 =
-            Der.sequence(Der.oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x04, 0x03, 0x02));
-    private static final byte[] SUBJECT_KEY = Der.oid(0x55, 0x1D, 0x0E);
-    private static final byte[] KEY_USAGE = Der.oid(0x55, 0x1D, 0x0F);
-    private static final byte[] ALTERNATIVE_NAMES = Der.oid(0x55, 0x1D, 0x11);
-    private static final byte[] BASIC_CONSTRAINTS = Der.oid(0x55, 0x1D, 0x13);
-    private static final byte[] AUTHORITY_KEY = Der.oid(0x55, 0x1D, 0x23);
-    private static final byte[] EXTENDED_USAGE = Der.oid(0x55, 0x1D, 0x25);
-    private static final byte[] FOR_SERVERS = Der.oid(0x2B, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x01);
-    private static final byte[] FOR_CLIENTS = Der.oid(0x2B, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x02);
-
-    private static final byte[] SIGNS_CERTIFICATES = Der.value(Der.BIT_STRING, new byte[] {1, 0x06});
-    private static final byte[] SIGNS_HANDSHAKES = Der.value(Der.BIT_STRING, new byte[] {7, (byte) 0x80});
-
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** A private key and its certificate. */
@@ -64,17 +67,20 @@ public final class CertificateAuthority {
 
         /** Returns the key in unencrypted PKCS #8 PEM format. */
         public String keyPem() {
-            return pem("PRIVATE KEY", key.getEncoded());
+            return Certificates.pem("PRIVATE KEY", key.getEncoded());
         }
 
         public String certificatePem() {
             try {
-                return pem("CERTIFICATE", certificate.getEncoded());
+                return Certificates.pem("CERTIFICATE", certificate.getEncoded());
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e); // it was made of these bytes
+                throw new IllegalStateException(e); // The certificate was parsed from these bytes.
             }
         }
     }
+
+    /** A certificate extension. */
+    private record Field(ASN1ObjectIdentifier id, boolean critical, ASN1Encodable value) {}
 
     private final Identity authority;
 
@@ -86,10 +92,10 @@ public final class CertificateAuthority {
     public static CertificateAuthority create(String name, Instant from, Duration valid)
             throws GeneralSecurityException {
         KeyPair keys = newKeys();
-        byte[] extensions = Der.sequence(
-                extension(BASIC_CONSTRAINTS, true, Der.sequence(Der.value(Der.BOOLEAN, new byte[] {-1}))),
-                extension(KEY_USAGE, true, SIGNS_CERTIFICATES),
-                extension(SUBJECT_KEY, false, Der.value(Der.OCTET_STRING, idOf(keys.getPublic()))));
+        List<Field> extensions = List.of(
+                new Field(Extension.basicConstraints, true, new BasicConstraints(true)),
+                new Field(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
+                new Field(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(idOf(keys.getPublic()))));
         X500Principal subject = subject(name);
         return new CertificateAuthority(new Identity(
                 keys.getPrivate(), sign(keys.getPrivate(), subject, subject, keys, from, valid, extensions)));
@@ -119,30 +125,22 @@ public final class CertificateAuthority {
     /** Issues a certificate for an existing key pair. */
     Identity issue(KeyPair keys, String name, List<String> hosts, Instant from, Duration valid)
             throws GeneralSecurityException {
-        List<byte[]> extensions = new ArrayList<>(List.of(
-                extension(BASIC_CONSTRAINTS, true, Der.sequence()),
-                extension(KEY_USAGE, true, SIGNS_HANDSHAKES),
-                extension(EXTENDED_USAGE, false, Der.sequence(FOR_SERVERS, FOR_CLIENTS)),
-                extension(SUBJECT_KEY, false, Der.value(Der.OCTET_STRING, idOf(keys.getPublic()))),
-                extension(
-                        AUTHORITY_KEY,
-                        false,
-                        Der.sequence(Der.value(
-                                Der.CONTEXT, idOf(authority.certificate().getPublicKey()))))));
+        KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+        byte[] issuerId = idOf(authority.certificate().getPublicKey());
+        List<Field> extensions = new ArrayList<>(List.of(
+                new Field(Extension.basicConstraints, true, new BasicConstraints(false)),
+                new Field(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature)),
+                new Field(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes)),
+                new Field(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(idOf(keys.getPublic()))),
+                new Field(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(issuerId))));
         if (!hosts.isEmpty()) {
-            byte[][] names =
-                    hosts.stream().map(CertificateAuthority::alternative).toArray(byte[][]::new);
-            extensions.add(extension(ALTERNATIVE_NAMES, false, Der.sequence(names)));
+            GeneralName[] names =
+                    hosts.stream().map(CertificateAuthority::alternativeName).toArray(GeneralName[]::new);
+            extensions.add(new Field(Extension.subjectAlternativeName, false, new GeneralNames(names)));
         }
-        X509Certificate certificate = sign(
-                authority.key(),
-                authority.certificate().getSubjectX500Principal(),
-                subject(name),
-                keys,
-                from,
-                valid,
-                Der.sequence(extensions.toArray(byte[][]::new)));
-        return new Identity(keys.getPrivate(), certificate);
+        X500Principal issuer = authority.certificate().getSubjectX500Principal();
+        return new Identity(
+                keys.getPrivate(), sign(authority.key(), issuer, subject(name), keys, from, valid, extensions));
     }
 
     private static X509Certificate sign(
@@ -152,26 +150,24 @@ public final class CertificateAuthority {
             KeyPair keys,
             Instant from,
             Duration valid,
-            byte[] extensions)
+            List<Field> extensions)
             throws GeneralSecurityException {
-        byte[] signed = Der.sequence(
-                Der.value(Der.CONTEXT_MADE, Der.value(Der.INTEGER, new byte[] {2})), // version 3
-                Der.value(
-                        Der.INTEGER,
-                        new BigInteger(120, RANDOM).add(BigInteger.ONE).toByteArray()),
-                ECDSA_WITH_SHA256,
-                issuer.getEncoded(),
-                Der.sequence(time(from), time(from.plus(valid))),
-                subject.getEncoded(),
-                keys.getPublic().getEncoded(),
-                Der.value(Der.CONTEXT_MADE | 3, extensions));
-        Signature signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(signer);
-        signature.update(signed);
-        byte[] certificate =
-                Der.sequence(signed, ECDSA_WITH_SHA256, Der.value(Der.BIT_STRING, new byte[1], signature.sign()));
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate));
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                issuer,
+                new BigInteger(120, RANDOM).add(BigInteger.ONE),
+                Date.from(from),
+                Date.from(from.plus(valid)),
+                subject,
+                keys.getPublic());
+        try {
+            for (Field extension : extensions) {
+                builder.addExtension(extension.id(), extension.critical(), extension.value());
+            }
+            return new JcaX509CertificateConverter()
+                    .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer)));
+        } catch (CertIOException | OperatorCreationException e) {
+            throw new CertificateException(e.getMessage(), e);
+        }
     }
 
     private static KeyPair newKeys() throws GeneralSecurityException {
@@ -184,36 +180,21 @@ public final class CertificateAuthority {
         return new X500Principal("CN=\"" + name.replace("\\", "\\\\").replace("\"", "\\\"") + "\"");
     }
 
-    private static byte[] idOf(java.security.PublicKey key) throws GeneralSecurityException {
-        return MessageDigest.getInstance("SHA-1").digest(key.getEncoded()); // a name, not a protection
+    /** Returns the key identifier, which only names the key, so SHA-1 is sufficient. */
+    private static byte[] idOf(PublicKey key) throws GeneralSecurityException {
+        return MessageDigest.getInstance("SHA-1").digest(key.getEncoded());
     }
 
-    private static byte[] extension(byte[] what, boolean critical, byte[] value) {
-        byte[] flag = critical ? Der.value(Der.BOOLEAN, new byte[] {-1}) : new byte[0];
-        return Der.sequence(what, flag, Der.value(Der.OCTET_STRING, value));
-    }
-
-    private static byte[] alternative(String host) {
-        if (ADDRESS.matcher(host).matches()) {
-            try {
-                return Der.value(Der.CONTEXT | 7, InetAddress.getByName(host).getAddress());
-            } catch (UnknownHostException e) {
-                throw new IllegalArgumentException("invalid IP address: " + host, e);
-            }
+    private static GeneralName alternativeName(String host) {
+        if (!ADDRESS.matcher(host).matches()) {
+            return new GeneralName(GeneralName.dNSName, host.replaceAll("\\P{ASCII}", "?"));
         }
-        return Der.value(Der.CONTEXT | 2, host.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    private static byte[] time(Instant at) {
-        String text = TIME.format(at.atOffset(ZoneOffset.UTC));
-        boolean old = text.compareTo("2050") < 0; // until then, years have two digits
-        return Der.value(
-                old ? Der.UTC_TIME : Der.GENERALIZED_TIME,
-                (old ? text.substring(2) : text).getBytes(StandardCharsets.US_ASCII));
-    }
-
-    static String pem(String what, byte[] bytes) {
-        return "-----BEGIN " + what + "-----\n"
-                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes) + "\n-----END " + what + "-----\n";
+        try {
+            return new GeneralName(
+                    GeneralName.iPAddress,
+                    new DEROctetString(InetAddress.getByName(host).getAddress()));
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("invalid IP address: " + host, e);
+        }
     }
 }

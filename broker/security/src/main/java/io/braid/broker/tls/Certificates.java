@@ -49,6 +49,13 @@ final class Certificates {
         return certificates;
     }
 
+    /** Formats a PEM block without loading Bouncy Castle, because every PEM key store needs this at startup. */
+    static String pem(String label, byte[] bytes) {
+        return "-----BEGIN " + label + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes) + "\n-----END " + label
+                + "-----\n";
+    }
+
     /** Returns the reason why a file is unreadable or empty, if it is. */
     static Optional<String> flaw(Path file) {
         try (InputStream in = Files.newInputStream(file)) {

@@ -1,7 +1,6 @@
 package io.braid.broker.tls;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
@@ -11,14 +10,9 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.BadPaddingException;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
  * A PEM private key in any format that common tools write: PKCS #8 with or without a password, or the older formats for
@@ -29,13 +23,12 @@ import javax.crypto.spec.PBEKeySpec;
  * @param text the content between the BEGIN and END lines
  */
 record PemKey(String type, String text) {
+    /** Also matches a block on a single line, as in a properties file, which Bouncy Castle's PEM reader does not. */
     private static final Pattern BLOCK = Pattern.compile(
             "-----BEGIN ([A-Z0-9 ]*)PRIVATE KEY-----(.*?)-----END [A-Z0-9 ]*PRIVATE KEY-----", Pattern.DOTALL);
+
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "DSA");
-    private static final byte[] VERSION = Der.value(Der.INTEGER, new byte[] {0});
-    private static final byte[] RSA =
-            Der.sequence(Der.oid(0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x01), Der.value(Der.NULL));
-    private static final byte[] EC = Der.oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x02, 0x01);
+    private static final String CORRUPT = "the private key is corrupt, or is not an RSA, EC, Ed25519 or DSA key";
 
     /**
      * Returns the first key in a PEM string.
@@ -81,7 +74,7 @@ record PemKey(String type, String text) {
                 // The key has another algorithm or is corrupt.
             }
         }
-        throw new InvalidKeySpecException("the private key is corrupt, or is not an RSA, EC, Ed25519 or DSA key");
+        throw new InvalidKeySpecException(CORRUPT);
     }
 
     private byte[] pkcs8(String password) throws GeneralSecurityException {
@@ -92,48 +85,35 @@ record PemKey(String type, String text) {
         byte[] key = Base64.getMimeDecoder().decode(text);
         return switch (type) {
             case "" -> key;
-            case "RSA" -> Der.sequence(VERSION, RSA, Der.value(Der.OCTET_STRING, key));
-            case "EC" -> Der.sequence(VERSION, Der.sequence(EC, curve(key)), Der.value(Der.OCTET_STRING, key));
-            case "ENCRYPTED" -> decrypted(key, password);
+            case "RSA" -> convert(() -> Pkcs8.fromRsa(key), CORRUPT);
+            case "EC" -> convert(() -> Pkcs8.fromEc(key), "the private key is corrupt or does not name its curve");
+            case "ENCRYPTED" -> decrypt(key, password);
             default -> throw new InvalidKeySpecException("unsupported key type: " + type + " PRIVATE KEY");
         };
     }
 
-    private static byte[] decrypted(byte[] key, String password) throws GeneralSecurityException {
+    private static byte[] decrypt(byte[] key, String password) throws GeneralSecurityException {
         if (password.isEmpty()) {
             throw new UnrecoverableKeyException("is required, because the private key is encrypted");
         }
         try {
-            Optional<byte[]> plain = Pbes2.decrypt(key, password);
-            if (plain.isPresent()) {
-                return plain.get();
-            }
-            EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(key);
-            String algorithm = encrypted.getAlgName();
-            Cipher cipher = Cipher.getInstance(algorithm);
-            cipher.init(
-                    Cipher.DECRYPT_MODE,
-                    SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password.toCharArray())),
-                    encrypted.getAlgParameters());
-            return cipher.doFinal(encrypted.getEncryptedData());
+            return convert(
+                    () -> Pkcs8.decrypt(key, password.toCharArray()),
+                    "the private key is corrupt or uses an unsupported encryption; convert it with openssl pkcs8 -topk8");
         } catch (BadPaddingException e) {
             throw new UnrecoverableKeyException("does not decrypt the private key");
-        } catch (IOException | NoSuchAlgorithmException | IllegalArgumentException e) {
-            throw new InvalidKeySpecException(
-                    "the private key is corrupt or uses an unsupported encryption; convert it with openssl pkcs8 -topk8",
-                    e);
         }
     }
 
-    /** Returns the curve of a SEC 1 key, which follows the version and the private value. */
-    private static byte[] curve(byte[] key) throws InvalidKeySpecException {
+    private interface Conversion {
+        byte[] run() throws IOException, GeneralSecurityException;
+    }
+
+    private static byte[] convert(Conversion conversion, String problem) throws GeneralSecurityException {
         try {
-            ByteBuffer fields = ByteBuffer.wrap(Der.contents(Der.SEQUENCE, ByteBuffer.wrap(key)));
-            Der.contents(Der.INTEGER, fields);
-            Der.contents(Der.OCTET_STRING, fields);
-            return Der.contents(Der.CONTEXT_MADE, fields);
-        } catch (IllegalArgumentException e) {
-            throw new InvalidKeySpecException("the private key is corrupt or does not name its curve", e);
+            return conversion.run();
+        } catch (IOException | NoSuchAlgorithmException | RuntimeException | StackOverflowError e) {
+            throw new InvalidKeySpecException(problem, e);
         }
     }
 }

@@ -159,7 +159,7 @@ final class StoredKeys {
             }
             settings.put(
                     SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
-                    new Password(CertificateAuthority.pem("PRIVATE KEY", key.getEncoded())));
+                    new Password(Certificates.pem("PRIVATE KEY", key.getEncoded())));
         } catch (UnrecoverableKeyException e) {
             throw problem(config, SslKeys.KEY_PASSWORD, e.getMessage());
         } catch (GeneralSecurityException | IllegalArgumentException e) {

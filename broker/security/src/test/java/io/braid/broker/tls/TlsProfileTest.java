@@ -106,13 +106,15 @@ class TlsProfileTest {
     }
 
     @Test
-    void aKeyFileThatOverflowsTheParserIsReported() throws Exception {
+    void excessiveWhitespaceDoesNotCrashTheParser() throws Exception {
         Identity node = stores.identity("node");
-        Path key = Files.writeString(
-                directory.resolve("node.key"), node.keyPem().stripTrailing() + "\n" + "\t".repeat(500_000));
+        String whitespace = "\t".repeat(500_000);
+        Path key = Files.writeString(directory.resolve("node.key"), node.keyPem() + whitespace);
         Path certificate = Files.writeString(directory.resolve("node.pem"), node.certificatePem());
+        Path padded = Files.writeString(directory.resolve("padded.pem"), node.certificatePem() + whitespace);
 
-        assertThatThrownBy(() -> MutualTls.of(key, certificate, stores.authority()))
+        assertThat(MutualTls.of(key, certificate, stores.authority()).server()).isNotNull();
+        assertThatThrownBy(() -> MutualTls.of(key, padded, stores.authority()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("too much whitespace");
     }
