@@ -1,14 +1,13 @@
 package io.braid.broker.handler;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.admin.ResponseLimits;
 import io.braid.protocol.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * A handler whose response can be far larger than both the request and the state that it describes. It charges the response while it builds
- * it. Its API must be listed in {@link ResponseLimits}.
+ * it. Its API must be listed in {@code ResponseLimits}.
  */
 public interface ChargingHandler<Q extends ApiMessage, R extends ApiMessage> extends AnsweringHandler<Q, R> {
 

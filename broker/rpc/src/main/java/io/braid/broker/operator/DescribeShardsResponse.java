@@ -1,6 +1,5 @@
 package io.braid.broker.operator;
 
-import io.braid.broker.operate.DescribeShardsHandler;
 import io.braid.controller.RecordCodec;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
@@ -31,7 +30,7 @@ public final class DescribeShardsResponse extends OperatorResponse {
      * The topics that have partitions in a pool.
      *
      * @param count the total number of topics
-     * @param names the first names in sorted order, at most {@link DescribeShardsHandler#MAX_NAMES}
+     * @param names the first names in sorted order, at most {@code DescribeShardsHandler.MAX_NAMES}
      */
     public record PoolTopics(int poolId, int count, List<String> names) {
         public PoolTopics {
