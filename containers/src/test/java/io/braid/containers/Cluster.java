@@ -13,9 +13,8 @@ import java.util.stream.IntStream;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Three nodes in two networks: one through which clients come, and one in which the nodes talk to each other. Only the second
- * has faults, so that a node that is cut off from its peers still has its clients, which is the harder case. Confined to the
- * test's thread.
+ * Three nodes on two networks: one for clients and one for traffic between nodes. Faults affect only the second, so a
+ * node that is cut off from its peers keeps its clients, which is the harder case. Confined to the test thread.
  */
 final class Cluster implements AutoCloseable {
 
@@ -39,13 +38,13 @@ final class Cluster implements AutoCloseable {
     }
 
     private String network(String role) {
-        // The network that sorts first is the one whose gateway, and so whose published ports, a container uses.
+        // A container uses the gateway, and therefore the published ports, of the network whose name sorts first.
         String network = "braid-" + name + "-" + role;
         docker.createNetworkCmd().withName(network).withLabels(LABELS).exec();
         return network;
     }
 
-    /** Starts all nodes at once and waits until they serve. */
+    /** Starts all nodes concurrently and waits until they are ready. */
     void start() {
         try {
             nodes.parallelStream().forEach(Node::create);
@@ -67,14 +66,14 @@ final class Cluster implements AutoCloseable {
 
     // ---- faults
 
-    /** Drops what one node sends to another; what that one sends still arrives. */
+    /** Drops the packets from one node to another. Packets in the other direction still arrive. */
     Cut cut(Node from, Node to) throws IOException, InterruptedException {
         List<String> rule = List.of("DOCKER-USER", "-s", from.peerAddress(), "-d", to.peerAddress(), "-j", "DROP");
         iptables("-I", rule);
         return new Cut(rule);
     }
 
-    /** A rule of the packet filter of this machine that must not stay. */
+    /** A rule in the host's packet filter, which the test must remove. */
     record Cut(List<String> rule) {
         void heal() throws IOException, InterruptedException {
             iptables("-D", rule);
@@ -97,7 +96,7 @@ final class Cluster implements AutoCloseable {
             try {
                 docker.removeNetworkCmd(network).exec();
             } catch (NotFoundException e) {
-                // It is gone, which is what was wanted.
+                // It has already been removed.
             }
         }
     }

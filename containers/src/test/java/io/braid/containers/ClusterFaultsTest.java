@@ -7,8 +7,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three containers under load have a fault each: every partition must take writes and be read while it lasts, all replicas
- * must be in sync again once it is healed, and what was acknowledged must be there, once.
+ * Injects one fault per test into three containers under load. During the fault, every partition must accept writes and
+ * reads. After it, all replicas must rejoin the ISR, and every acknowledged record must be stored exactly once.
  */
 @RequiresImage
 class ClusterFaultsTest {
@@ -29,7 +29,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void nodeIsKilledAndComesBack() throws Exception {
+    void nodeIsKilledAndRestarted() throws Exception {
         try (Workload load = new Workload("killed", cluster.bootstrap())) {
             load.awaitProgress("before");
 
@@ -46,7 +46,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void nodeIsPausedAndGoesOn() throws Exception {
+    void nodeIsPausedAndResumed() throws Exception {
         try (Workload load = new Workload("paused", cluster.bootstrap())) {
             load.awaitProgress("before");
 
@@ -70,7 +70,7 @@ class ClusterFaultsTest {
 
             cluster.node(1).disconnect();
             try {
-                load.awaitProgress("while a node is alone");
+                load.awaitProgress("while a node is isolated");
             } finally {
                 cluster.node(1).connect();
             }
@@ -82,13 +82,13 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void nodeDoesNotReachAnotherWhichReachesIt() throws Exception {
+    void networkBetweenTwoNodesFailsInOneDirection() throws Exception {
         try (Workload load = new Workload("one-way", cluster.bootstrap())) {
             load.awaitProgress("before");
 
             Cluster.Cut cut = cluster.cut(cluster.node(1), cluster.node(2));
             try {
-                load.awaitProgress("while node 2 does not hear node 1");
+                load.awaitProgress("while packets from node 1 to node 2 are dropped");
             } finally {
                 cut.heal();
             }

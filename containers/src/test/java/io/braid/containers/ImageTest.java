@@ -9,7 +9,7 @@ import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
-/** One container of the image: who it runs as, how it is told things, how it ends. */
+/** Tests a single container of the image: its user, its configuration and its shutdown. */
 @RequiresImage
 class ImageTest {
 
@@ -23,7 +23,7 @@ class ImageTest {
     }
 
     @Test
-    void nodeAloneIsHealthyWithoutPrivilegesAndStopsWhenTold() throws Exception {
+    void singleNodeIsHealthyWithoutPrivilegesAndStopsOnSigterm() throws Exception {
         try (GenericContainer<?> node = image()) {
             node.waitingFor(Wait.forHealthcheck().withStartupTimeout(PATIENCE)).start();
 
@@ -43,7 +43,7 @@ class ImageTest {
     }
 
     @Test
-    void everythingThatIsWrongWithTheVariablesIsListed() {
+    void allInvalidEnvironmentVariablesAreReported() {
         try (GenericContainer<?> node = image()) {
             node.withEnv("BRAID_NODE_ID", "one")
                     .withEnv("BRAID_LOG_DIRSS", "/data")
@@ -58,7 +58,7 @@ class ImageTest {
         }
     }
 
-    /** A container that ended has started, whatever its exit code. */
+    /** Treats a container that has exited as started, regardless of its exit code. */
     private static final class EndsStrategy extends OneShotStartupCheckStrategy {
         @Override
         public StartupStatus checkStartupState(com.github.dockerjava.api.DockerClient client, String id) {

@@ -19,8 +19,8 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * One container of the image. Its ports on this machine stay the same when it is started again, since clients are told them.
- * Confined to the test's thread.
+ * One container of the image. Its host ports stay the same across restarts, because they are advertised to clients.
+ * Confined to the test thread.
  */
 final class Node implements AutoCloseable {
 
@@ -39,9 +39,9 @@ final class Node implements AutoCloseable {
     private final DockerClient docker = DockerClientFactory.instance().client();
 
     /**
-     * @param clients the network through which clients come
-     * @param peers the network of the other nodes
-     * @param voters as {@code controller.quorum.voters} wants them
+     * @param clients the network for clients
+     * @param peers the network shared with the other nodes
+     * @param voters the value of {@code controller.quorum.voters}
      */
     Node(int id, String clients, String peers, String voters) {
         this.id = id;
@@ -66,7 +66,7 @@ final class Node implements AutoCloseable {
                                                 published(clientPort, CLIENT_PORT), published(adminPort, ADMIN_PORT))));
     }
 
-    /** Joins its peers before it is started: it looks for them first of all. */
+    /** Joins the peer network before starting, because the node looks up its peers immediately. */
     private final class Joining extends GenericContainer<Joining> {
         Joining(DockerImageName image) {
             super(image);
@@ -78,7 +78,7 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Its name among its peers. */
+    /** Returns a node's host name on the peer network. */
     static String address(int id) {
         return "peer-" + id;
     }
@@ -87,7 +87,7 @@ final class Node implements AutoCloseable {
         return new PortBinding(Ports.Binding.bindIpAndPort("127.0.0.1", host), ExposedPort.tcp(inside));
     }
 
-    /** Starts the container for the first time; does not wait until it serves. */
+    /** Starts the container for the first time, without waiting until it is ready. */
     void create() {
         container.start();
     }
@@ -96,7 +96,7 @@ final class Node implements AutoCloseable {
         return container.getContainerId();
     }
 
-    /** Where clients on this machine find it. */
+    /** Returns the address for clients on the host. */
     String bootstrap() {
         return "127.0.0.1:" + clientPort;
     }
@@ -112,7 +112,10 @@ final class Node implements AutoCloseable {
         Conditions.await("node " + id + " is dead", READY_TIMEOUT, () -> !running());
     }
 
-    /** On a busy machine the engine gives up freezing a container that has many threads; it does not mean it. */
+    /**
+     * Pauses the container. Retries, because on a busy machine the engine may fail to freeze a container that has many
+     * threads.
+     */
     void pause() {
         Conditions.await("node " + id + " is paused", READY_TIMEOUT, () -> {
             docker.pauseContainerCmd(containerId()).exec();
@@ -128,13 +131,13 @@ final class Node implements AutoCloseable {
         docker.startContainerCmd(containerId()).exec();
     }
 
-    /** SIGTERM; the exit code. */
+    /** Sends SIGTERM and returns the exit code. */
     long terminate() {
         docker.stopContainerCmd(containerId()).withTimeout(60).exec();
         return docker.inspectContainerCmd(containerId()).exec().getState().getExitCodeLong();
     }
 
-    /** Takes it away from its peers; its clients keep it. */
+    /** Disconnects the node from its peers but not from its clients. */
     void disconnect() {
         docker.disconnectFromNetworkCmd()
                 .withNetworkId(peers)
@@ -142,7 +145,7 @@ final class Node implements AutoCloseable {
                 .exec();
     }
 
-    /** Joins it with its peers again; its address there may be another one than before. */
+    /** Reconnects the node to its peers. Its address on the peer network may change. */
     void connect() {
         connect(containerId());
     }
@@ -157,7 +160,7 @@ final class Node implements AutoCloseable {
 
     // ---- state
 
-    /** Its address among its peers, now. */
+    /** Returns the node's current address on the peer network. */
     String peerAddress() {
         return docker.inspectContainerCmd(containerId())
                 .exec()
@@ -175,7 +178,7 @@ final class Node implements AutoCloseable {
     void awaitReady() {
         Conditions.await("node " + id + " is ready", READY_TIMEOUT, () -> {
             if (!running()) {
-                throw new IllegalStateException("it ended: " + log());
+                throw new IllegalStateException("the container exited: " + log());
             }
             return status("/readyz") == 200;
         });

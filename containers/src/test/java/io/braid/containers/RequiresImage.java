@@ -12,15 +12,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The tests of a class need a Docker engine that has the image, as {@code deploy/docker/build.sh} makes it. Without one they
- * are skipped with a sentence that says so; with {@code BRAID_CONTAINERS=required} in the environment, as in CI, they fail.
+ * Marks tests that need a Docker engine with the image that {@code deploy/docker/build.sh} builds. Without one, they
+ * are skipped with an explanation, or fail if the environment has {@code BRAID_CONTAINERS=required}, as in CI.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(RequiresImage.Condition.class)
 @interface RequiresImage {
 
-    /** Asks the command line of Docker: the client library would look for engines in many places, and wait for some. */
+    /**
+     * Queries the Docker command line, because the client library would probe for engines in many places and wait for
+     * some of them.
+     */
     final class Condition implements ExecutionCondition {
 
         private static final int ANSWER_S = 20;
@@ -28,9 +31,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             if (imageIsThere()) {
-                return ConditionEvaluationResult.enabled("there is an engine with " + Node.IMAGE);
+                return ConditionEvaluationResult.enabled("found a Docker engine with " + Node.IMAGE);
             }
-            String reason = "no Docker engine with an image " + Node.IMAGE + ": make it with deploy/docker/build.sh";
+            String reason = "no Docker engine has the image " + Node.IMAGE + "; build it with deploy/docker/build.sh";
             if ("required".equals(System.getenv("BRAID_CONTAINERS"))) {
                 throw new IllegalStateException(reason);
             }

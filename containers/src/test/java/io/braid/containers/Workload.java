@@ -26,8 +26,8 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 
 /**
- * A topic, an idempotent producer that writes to all of its partitions in turn, and a consumer in a group that reads along.
- * It keeps what was acknowledged and compares it at the end with what is there. Started and ended by the test's thread.
+ * A topic, an idempotent producer that writes to its partitions in turn, and a group consumer. Remembers the
+ * acknowledged records and finally compares them with the topic's contents. The test thread starts and stops it.
  */
 final class Workload implements AutoCloseable {
 
@@ -48,7 +48,7 @@ final class Workload implements AutoCloseable {
     private final KafkaConsumer<Long, Long> reader;
     private volatile boolean ending;
 
-    /** Makes the topic and begins. */
+    /** Creates the topic and starts the clients. */
     Workload(String topic, String bootstrap) throws InterruptedException, ExecutionException {
         this.topic = topic;
         this.bootstrap = bootstrap;
@@ -58,9 +58,8 @@ final class Workload implements AutoCloseable {
         reader = consumer(Map.of(
                 ConsumerConfig.GROUP_ID_CONFIG,
                 topic + "-readers",
-                // A leader that is cut off from its cluster has no news and no errors for those who read: as with
-                // Kafka, they
-                // hear of its successor when they ask again who leads.
+                // A leader that is cut off from its cluster returns neither new records nor errors to consumers. As in
+                // Kafka, they discover the new leader when they refresh their metadata.
                 ConsumerConfig.METADATA_MAX_AGE_CONFIG,
                 METADATA_MAX_AGE_MS));
         producing = thread("producer", this::produce);
@@ -130,7 +129,7 @@ final class Workload implements AutoCloseable {
                 }
             }
         } catch (WakeupException e) {
-            // It is told to end.
+            // The workload is stopping.
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
         }
@@ -143,15 +142,15 @@ final class Workload implements AutoCloseable {
         return new KafkaConsumer<>(settings, new LongDeserializer(), new LongDeserializer());
     }
 
-    // ---- what the test asks
+    // ---- checks
 
-    /** Waits until a write that began from now on is acknowledged, and read by the group, in every partition. */
+    /** Waits until every partition has acknowledged a write that started after this call, and the group has read it. */
     void awaitProgress(String when) {
         Map<TopicPartition, Integer> before = new HashMap<>();
         acknowledged.forEach((partition, offsets) -> before.put(partition, offsets.size()));
-        // The first may have been on its way already.
+        // The first writes may already have been in flight.
         Conditions.await(
-                "every partition takes writes " + when,
+                "every partition accepts writes " + when,
                 PATIENCE,
                 () -> healthy()
                         && partitions().stream()
@@ -181,7 +180,7 @@ final class Workload implements AutoCloseable {
         });
     }
 
-    /** Ids of the nodes that lead a partition. */
+    /** Returns the ids of the nodes that lead a partition. */
     List<Integer> leaders() throws InterruptedException, ExecutionException {
         return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().stream()
                 .map(p -> p.leader().id())
@@ -189,7 +188,7 @@ final class Workload implements AutoCloseable {
                 .toList();
     }
 
-    /** Ends the clients, reads everything from the beginning, and compares. */
+    /** Stops the clients, reads the topic from the start, and compares it with the acknowledged records. */
     void verify() {
         end();
         healthy();
@@ -199,16 +198,16 @@ final class Workload implements AutoCloseable {
             Map<Long, Long> acked = acknowledged.get(partition);
             Map<Long, Long> found = stored.get(partition);
             assertThat(found).as("acknowledged in " + partition).containsAllEntriesOf(acked);
-            assertThat(found.values()).as("no record twice in " + partition).doesNotHaveDuplicates();
+            assertThat(found.values()).as("no duplicate in " + partition).doesNotHaveDuplicates();
             all += acked.size();
         }
-        System.out.println("containers: " + topic + ": " + all + " acknowledged records are there");
+        System.out.println("containers: " + topic + ": verified " + all + " acknowledged records");
     }
 
     private Map<TopicPartition, Map<Long, Long>> readAll() {
         Map<TopicPartition, Map<Long, Long>> stored = new HashMap<>();
-        // A node that was cut off may answer for a moment as it was then: what was acknowledged must be reached in any
-        // case.
+        // A node that was cut off may briefly report stale end offsets, so read at least up to the acknowledged
+        // offsets.
         try (KafkaConsumer<Long, Long> all =
                 consumer(Map.of(ConsumerConfig.METADATA_MAX_AGE_CONFIG, METADATA_MAX_AGE_MS))) {
             all.assign(partitions());
@@ -237,7 +236,7 @@ final class Workload implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         assertThat(producing.isAlive() || consuming.isAlive())
-                .as("clients still run")
+                .as("clients are still running")
                 .isFalse();
     }
 

@@ -1,8 +1,8 @@
 /**
- * The image as operators run it: three containers, faults of processes and networks, Kafka's own clients. Start with {@link
- * io.braid.containers.ClusterFaultsTest}.
+ * Tests the container image as operators run it: three containers, process and network faults, and Kafka's own clients.
+ * Read {@link io.braid.containers.ClusterFaultsTest} first.
  *
- * <p>Nothing here knows Braid's classes. The tests run where there is a Docker engine that has the image ({@link
- * io.braid.containers.RequiresImage}).
+ * <p>This package uses none of Braid's classes. The tests run only if a Docker engine has the image
+ * ({@link io.braid.containers.RequiresImage}).
  */
 package io.braid.containers;

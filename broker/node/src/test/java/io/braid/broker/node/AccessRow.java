@@ -8,16 +8,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * One kind of request, and the rights that it takes together.
+ * A type of request and the permissions that it requires.
  *
- * @param rights none: everybody may ask
+ * @param rights the required permissions, all of which are needed; empty if any user may send the request
  */
 record AccessRow(short api, int version, Function<Names, ApiMessage> request, List<Right> rights) {
 
-    /** What a request is about. */
+    /** The resources that a request refers to. */
     record Names(String topic, Uuid topicId, String group, String transactionalId) {}
 
-    /** One operation on the resource of a type that the request names. */
+    /** An operation on the resource of the given type that the request refers to. */
     record Right(ResourceType type, AclOperation operation) {
         String name(Names names) {
             return switch (type) {

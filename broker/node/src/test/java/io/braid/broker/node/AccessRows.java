@@ -99,8 +99,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * What each request takes: the table "Operations in Kafka" of Kafka's documentation as its KafkaApis and ControllerApis have it, and
- * Braid's own requests. Those that take something away come last.
+ * The permissions that each request requires. Covers the table "Operations in Kafka" of Kafka's documentation, as
+ * KafkaApis and ControllerApis implement it, and Braid's own requests. Destructive requests come last.
  */
 final class AccessRows {
     private final List<AccessRow> rows = new ArrayList<>();

@@ -54,7 +54,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every request that a node answers, by somebody without rights and by somebody with just those that {@link AccessRows} names. */
+/**
+ * Sends every supported request as a user without permissions, and as a user with exactly the permissions that
+ * {@link AccessRows} lists.
+ */
 @Timeout(300)
 class AccessTest {
     private static final String ADMINISTRATOR = "127.0.0.2";
@@ -65,7 +68,7 @@ class AccessTest {
             Errors.GROUP_AUTHORIZATION_FAILED,
             Errors.CLUSTER_AUTHORIZATION_FAILED,
             Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-    /** They come before a client has said who it is, or say nothing that is worth a right. */
+    /** Requests that precede authentication or reveal nothing that needs a permission. */
     private static final Set<Short> FREE =
             Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
@@ -73,7 +76,7 @@ class AccessTest {
     Path data;
 
     @Test
-    void everyRequestTakesItsRightsAndWithoutThemSaysAndChangesNothing() throws Exception {
+    void everyRequestRequiresItsPermissionsAndRevealsAndChangesNothingWithoutThem() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (TestNode node = TestNode.start(
                         data,
@@ -99,21 +102,21 @@ class AccessTest {
                             .map(type -> new Right(type, AclOperation.ALL))
                             .toList());
 
-            SoftAssertions softly = new SoftAssertions(); // one run shows all rows that are wrong
+            SoftAssertions softly = new SoftAssertions(); // one run reports all failing rows
             long before = metadataVersion(caller);
             for (AccessRow row : rows) {
                 ApiMessage answer = send(caller, row, hidden);
                 softly.assertThat(text(answer, hidden))
-                        .as("what %s says to somebody without rights", name(row))
+                        .as("the response to %s for a user without permissions", name(row))
                         .isEqualTo(text(send(caller, row, absent), absent));
                 if (!row.request().apply(hidden).toString().contains("hidden")) {
                     softly.assertThat(answer.toString()).doesNotContain("hidden");
                 }
                 softly.assertThat(isRefused(answer))
-                        .as("%s without rights: %s", name(row), answer)
+                        .as("%s without permissions: %s", name(row), answer)
                         .isEqualTo(!row.rights().isEmpty());
             }
-            softly.assertThat(metadataVersion(caller)).as("nothing was changed").isEqualTo(before);
+            softly.assertThat(metadataVersion(caller)).as("the metadata version after denied requests").isEqualTo(before);
 
             for (AccessRow row : rows) {
                 for (Right missing : row.rights()) {
@@ -140,7 +143,7 @@ class AccessTest {
         }
     }
 
-    /** Something of each kind that is worth hiding. */
+    /** Creates one resource of each type, which an unauthorized user must not see. */
     private static Names make(TestNode node) throws Exception {
         Names names = new Names("hidden", Uuid.ZERO_UUID, "hidden-group", "hidden-transaction");
         try (Admin admin = node.admin();
@@ -160,7 +163,7 @@ class AccessTest {
         }
     }
 
-    /** The rows of what the node offers, which must all have some. */
+    /** Returns the rows of the APIs that the node advertises. Fails if an API has no row. */
     private static List<AccessRow> offered(RawConnection connection) throws Exception {
         ApiVersionsResponseData versions = connection.call(
                 ApiKeys.API_VERSIONS,
@@ -191,7 +194,7 @@ class AccessTest {
         return WatchApi.addTo(PageApis.addTo(catalog)).build();
     }
 
-    // ---- asking
+    // ---- requests
 
     private static ApiMessage send(ProtocolClient caller, AccessRow row, Names names) throws Exception {
         return caller.send(row.api(), (short) row.version(), row.request().apply(names), Duration.ofMinutes(1))
@@ -209,7 +212,7 @@ class AccessTest {
         return row.api() < ApiCatalog.FIRST_VENDOR_KEY ? ApiKeys.forId(row.api()).name : "request " + row.api();
     }
 
-    /** The answer without the names that it only repeats. */
+    /** Formats a response without the names that it echoes from the request. */
     private static String text(ApiMessage answer, Names names) {
         String text = answer.toString();
         if (answer instanceof MetadataWatchResponse watch) {
@@ -246,7 +249,7 @@ class AccessTest {
         return false;
     }
 
-    // ---- rights
+    // ---- ACLs
 
     private static void grant(RawConnection administrator, List<Right> rights, Names names) throws Exception {
         for (Right right : rights) {

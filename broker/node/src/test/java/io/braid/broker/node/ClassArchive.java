@@ -10,18 +10,22 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Classes of libraries in one file, which JVMs map instead of reading and checking each class (class data sharing): a test's node starts
- * with a third less work.
+ * A class data sharing archive of the library classes. JVMs map the archive instead of reading and verifying each
+ * class, which saves a third of the work of starting a test node.
  *
- * <p>The first process that finds no archive lists what it loads. When it has ended, another process makes the archive from that list,
- * while tests go on, and later ones use it, also in other runs. Nothing depends on it: JVMs ignore an archive that does not fit them.
- * Of several JVMs whose processes begin at once one makes it. If that fails, there is none until {@code target} is deleted.
+ * <p>The first process that finds no archive lists the classes that it loads. After it exits, a background process
+ * creates the archive from that list. Later processes use it, including those of later test runs. The archive is
+ * optional: a JVM ignores an incompatible one. If several test JVMs start processes concurrently, only one creates it.
+ * If creation fails, there is no archive until {@code target} is deleted.
  */
 final class ClassArchive {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-    /** Jars of libraries (true), and what is built here: that changes, and is in directories too, which an archive cannot serve. */
+    /**
+     * The library jars (true) and Braid's own classes (false). The latter change and may be in directories, which an
+     * archive does not support.
+     */
     private final Map<Boolean, String> classPath;
 
     private final Path file;
@@ -39,7 +43,7 @@ final class ClassArchive {
         list = Path.of(file + ".classes");
     }
 
-    /** Starts a program of this class path. */
+    /** Starts a main class with the class path of this JVM. */
     Process start(List<String> options, Class<?> program, List<String> arguments, ProcessBuilder.Redirect errors)
             throws IOException {
         ProcessBuilder java = new ProcessBuilder(JAVA, "-Xlog:disable", "-Xlog:all=error:stderr");
@@ -51,7 +55,7 @@ final class ClassArchive {
             java.command().add("-XX:DumpLoadedClassList=" + list);
         }
         java.command().addAll(options);
-        // An archive serves class paths that begin with its own.
+        // The archive's class path must be a prefix of the process's class path.
         java.command().addAll(List.of("-cp", classPath.get(true) + File.pathSeparator + classPath.get(false)));
         java.command().add(program.getName());
         java.command().addAll(arguments);
@@ -66,13 +70,13 @@ final class ClassArchive {
         try {
             Files.createFile(list);
             return true;
-        } catch (IOException e) { // there already, or no such directory
+        } catch (IOException e) { // the file exists or the directory does not
             return false;
         }
     }
 
     private void make() {
-        // A killed process leaves half a line at the end of the list.
+        // A killed process leaves a partial line at the end of the list.
         String script =
                 """
                 sed '$d' "$2.classes" > "$2.whole" &&
@@ -85,7 +89,7 @@ final class ClassArchive {
                     .redirectOutput(new File(file + ".log"))
                     .start();
         } catch (IOException e) {
-            System.err.println("no archive of classes: " + e);
+            System.err.println("cannot create the class archive: " + e);
         }
     }
 }

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes in processes of their own, replication factor 3, under an idempotent producer: one is killed or stopped, and every
- * acknowledged record must be there exactly once, at its offset, in order. Prints how long writes paused, and asserts nothing
- * about it. Each test leaves all three in sync for the next.
+ * Kills or suspends one of three node processes while an idempotent producer writes with replication factor 3. Every
+ * acknowledged record must be stored exactly once, at its offset and in order. The write pause is printed but not
+ * asserted. Each test leaves all three nodes in sync for the next one.
  */
 @Timeout(180)
 @Tag("long")
 class ClusterKillTest {
     private static final int PARTITIONS = 48;
-    /** Between two rounds over the partitions: a node that starts needs the processors too. */
+    /** The pause between two rounds over the partitions, which leaves CPU time for a starting node. */
     private static final int PAUSE_MS = 20;
 
     @TempDir
@@ -47,13 +47,13 @@ class ClusterKillTest {
     }
 
     @Test
-    void writesGoOnAfterABrokerIsKilledAndItComesBack() throws Exception {
+    void writesContinueAfterABrokerIsKilledAndRestarted() throws Exception {
         createTopic("killed");
         killAndStart("killed", notTheController("killed"));
     }
 
     @Test
-    void writesGoOnAfterTheLeadingControllerIsKilled() throws Exception {
+    void writesContinueAfterTheActiveControllerIsKilled() throws Exception {
         createTopic("without-controller");
         killAndStart("without-controller", controller());
     }
@@ -66,7 +66,7 @@ class ClusterKillTest {
             long killedNs = System.nanoTime();
             cluster.take(victim).kill();
             long pauseMs = (records.awaitEveryPartition() - killedNs) / 1_000_000;
-            System.out.println("writes to all partitions of " + topic + " after kill -9, ms: " + pauseMs);
+            System.out.println("writes to all partitions of " + topic + " resumed after kill -9, in ms: " + pauseMs);
             cluster.start(victim);
             cluster.awaitInSync(topic, 3);
             records.awaitAcks(records.acks() + 1_000);
@@ -76,18 +76,18 @@ class ClusterKillTest {
     }
 
     @Test
-    void writesGoOnWhenABrokerHangsAndWhatItStillDoesCountsForNothing() throws Exception {
+    void writesContinueWhenABrokerHangsAndItsLateWritesHaveNoEffect() throws Exception {
         createTopic("hung");
         int victim = notTheController("hung");
         Properties client = NumberedRecords.patientClient(cluster.bootstrap());
-        client.put("request.timeout.ms", "1500"); // a hung broker resets no connection
+        client.put("request.timeout.ms", "1500"); // a hung broker does not reset its connections
         try (NumberedRecords records = new NumberedRecords(client, "hung", PARTITIONS, PAUSE_MS)) {
             records.start();
             records.awaitAcks(1_000);
             long stoppedNs = System.nanoTime();
             cluster.node(victim).pause();
             long pauseMs = (records.awaitEveryPartition() - stoppedNs) / 1_000_000;
-            System.out.println("writes to all partitions after SIGSTOP, ms: " + pauseMs);
+            System.out.println("writes to all partitions resumed after SIGSTOP, in ms: " + pauseMs);
             cluster.node(victim).resume();
             cluster.awaitInSync("hung", 3);
             records.finish();
@@ -95,7 +95,7 @@ class ClusterKillTest {
         }
     }
 
-    /** A broker that leads some of the partitions. */
+    /** Returns a broker that leads some of the partitions and is not the active controller. */
     private static int notTheController(String topic) throws Exception {
         int controller = controller();
         int victim = cluster.await(topic, p -> p.leader() != null).stream()

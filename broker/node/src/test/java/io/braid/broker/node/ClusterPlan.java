@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Ports and settings of nodes 1 to N on this machine, each controller and broker. Immutable. */
+/** The ports and settings of local nodes 1 to N, each of which is both controller and broker. Immutable. */
 final class ClusterPlan {
     private static final int CONTROLLER = 0;
     private static final int RAFT = 1;
@@ -22,8 +22,9 @@ final class ClusterPlan {
     private final List<String> settings;
 
     /**
-     * @param settings of every node: key, value, key, value ...; {@code {data}} in a value stands for the node's directory, {@code
-     *     {kafka}} for the port of its usual listener, {@code {gateway}} for one of another listener
+     * @param settings alternating keys and values for every node; in a value, {@code {data}} is replaced by the
+     *     node's directory, {@code {kafka}} by the port of its default listener, and {@code {gateway}} by the port of a
+     *     second listener
      */
     ClusterPlan(Path directory, int nodes, String... settings) throws IOException {
         this.directory = directory;
@@ -53,7 +54,7 @@ final class ClusterPlan {
         return port(node, KAFKA);
     }
 
-    /** Where a node's other listener is, if it has one. */
+    /** Returns the address of a node's second listener, if it has one. */
     String gateway(int node) {
         return "127.0.0.1:" + port(node, GATEWAY);
     }

@@ -40,7 +40,7 @@ class ClusterTest {
     }
 
     @Test
-    void forcedWritesAreEqualOnEveryReplica() throws Exception {
+    void flushedWritesAreEqualOnEveryReplica() throws Exception {
         acknowledgedWritesAreEqual(2_000, "flush", "group");
     }
 
@@ -64,7 +64,7 @@ class ClusterTest {
     }
 
     @Test
-    void brokerThatWasAwayCatchesUpAndOneThatWasWipedToo() throws Exception {
+    void restartedBrokerAndWipedBrokerCatchUp() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
@@ -90,9 +90,9 @@ class ClusterTest {
         ReplicaContents.assertSame(first, ReplicaContents.read(data.resolve("node-3")));
     }
 
-    /** The first topic makes the shards, so the broker is given replicas that it has never had. */
+    /** The first topic creates the shards, so the broker is assigned replicas that it has never hosted. */
     @Test
-    void firstTopicIsMadeWhileABrokerIsAwayWhichGetsItsReplicasLater() throws Exception {
+    void brokerThatIsDownDuringFirstTopicCreationGetsItsReplicasLater() throws Exception {
         try (TestCluster<TestNode> cluster =
                 TestCluster.inThisJvm(data, 3, "leader.imbalance.check.interval.seconds", "1")) {
             cluster.take(2).close();
@@ -114,7 +114,7 @@ class ClusterTest {
     }
 
     @Test
-    void wipedReplicaCopiesWhatTheLeadersLogHasNoMore() throws Exception {
+    void wipedReplicaCopiesDataThatHasLeftTheLeadersSharedLog() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(
                 data,
                 3,
@@ -147,7 +147,7 @@ class ClusterTest {
         ReplicaContents.assertSame(first, ReplicaContents.read(data.resolve("node-3")));
     }
 
-    /** Shards whose first segment is gone. */
+    /** Counts the shards whose first segment has been deleted. */
     private static long shardsThatLostTheirStart(Path node) throws IOException {
         try (Stream<Path> shards = Files.list(node.resolve("shards"))) {
             return shards.filter(ClusterTest::lostItsStart).count();
@@ -162,25 +162,26 @@ class ClusterTest {
                     .toList();
             return !segments.isEmpty() && !segments.get(0).startsWith("00000000000000000000");
         } catch (IOException e) {
-            return false; // a file went while it was listed
+            return false; // a file was deleted during the listing
         }
     }
 
     @Test
-    void writesAreRefusedWithTooFewReplicasAndGoOnWithEnough() throws Exception {
+    void writesAreRejectedBelowMinIsrAndResumeAboveIt() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
             Properties client = NumberedRecords.patientClient(cluster.bootstrap());
             client.put("linger.ms", "0");
-            // It tries again: a leader may know later than the broker that was asked who is in sync, or that it leads.
+            // This producer retries, because a leader may learn of the ISR or its own leadership later than the broker
+            // that the test queried.
             try (KafkaProducer<byte[], byte[]> patient = producer(client)) {
                 sendToAll(patient);
                 cluster.take(3).close();
                 cluster.await(TOPIC, p -> p.isr().size() == 2);
                 sendToAll(patient);
                 cluster.take(2).close();
-                cluster.awaitInSync(TOPIC, 1); // says the only broker that is left, which leads them all
+                cluster.awaitInSync(TOPIC, 1); // reported by the only remaining broker, which leads all partitions
                 client.put("retries", "0");
                 client.put("enable.idempotence", "false");
                 try (KafkaProducer<byte[], byte[]> impatient = producer(client)) {
@@ -225,7 +226,7 @@ class ClusterTest {
         return sent;
     }
 
-    /** Removes the logs, and leaves what says who the node is. */
+    /** Deletes the logs but keeps the node's identity. */
     private static void wipeShards(Path node) throws IOException {
         try (Stream<Path> all = Files.list(node)) {
             for (Path entry : all.filter(Files::isDirectory)

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes that talk to each other by TLS with real certificates, on every listener but that of clients. */
+/** Three nodes that use TLS with real certificates on every listener except the client listener. */
 @Tag("cluster")
 @Timeout(180)
 class ClusterTlsTest {
@@ -55,7 +55,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void nodesOfOneAuthorityReplicateAndStrangersAreTurnedAway() throws Exception {
+    void nodesWithTheSameCaReplicateAndUntrustedPeersAreRejected() throws Exception {
         TlsPaths files = TestCertificates.make(data, "nodes");
         TlsPaths others = TestCertificates.make(data, "others");
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, settings(files))) {
@@ -65,7 +65,7 @@ class ClusterTlsTest {
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 5, 2_000)) {
                 records.start();
                 records.awaitAcks(1_000);
-                // What it missed is more than what is read into buffers: it comes as ranges of files.
+                // The node misses more data than the leader reads into buffers, so it receives file ranges.
                 cluster.take(3).close();
                 records.awaitAcks(records.acks() + 2_000);
                 cluster.start(3);
@@ -97,7 +97,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void newCertificatesAreTakenOnEveryListenerWhileTheNodeRuns() throws Exception {
+    void runningNodeReloadsCertificatesOnEveryListener() throws Exception {
         TestStores authority = new TestStores(data);
         TlsPaths files = new TlsPaths(data.resolve("node.key"), data.resolve("node.pem"), authority.authority());
         write(authority.identityWithKey("first", "secp521r1"), files); // BoringSSL rejects it from a peer
@@ -163,7 +163,7 @@ class ClusterTlsTest {
                         .client()));
     }
 
-    /** One that believes every server and has nothing to show. */
+    /** Returns options that trust every server and present no client certificate. */
     private static ConnectOptions withoutCertificate() throws IOException {
         return new ConnectOptions(
                 "stranger",
@@ -174,7 +174,10 @@ class ClusterTlsTest {
                 false);
     }
 
-    /** How a broker answers who comes from another cluster; that is behind the handshake. */
+    /**
+     * Returns the error that a broker sends to a peer from another cluster. Receiving it proves that the handshake
+     * succeeded.
+     */
     private Errors refusal(int port, ConnectOptions options) throws Exception {
         try (ProtocolClient client = ProtocolClient.connect("127.0.0.1", port, ReplicationApis.CATALOG, group, options)
                 .get()) {

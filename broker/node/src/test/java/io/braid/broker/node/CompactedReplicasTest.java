@@ -40,8 +40,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A compacted topic on three nodes, each of which compacts its own replica, while its leaders stop and come back. Whoever leads, the latest
- * value of each key is there; and each replica holds it in the end, that which was away while the others compacted and deleted included.
+ * Restarts the leaders of a compacted topic on three nodes, each of which compacts its own replica. Every leader must
+ * serve the latest value of each key. Every replica must eventually hold it, including one that was down while the
+ * others compacted and deleted records.
  */
 @Tag("cluster")
 @Tag("long")
@@ -57,13 +58,13 @@ class CompactedReplicasTest {
     Path data;
 
     private final Random random = new Random(5);
-    /** What was acknowledged, by partition: offset to key and value, an empty value for a tombstone. */
+    /** The acknowledged records by partition and offset. An empty value represents a tombstone. */
     private final Map<Integer, TreeMap<Long, String>> sent = new HashMap<>();
 
     private int value;
 
     @Test
-    void theLatestValueOfEachKeyIsOnEveryReplicaWhileLeadersChange() throws Exception {
+    void everyReplicaKeepsTheLatestValueOfEachKeyAcrossLeaderChanges() throws Exception {
         Uuid topic;
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(
                 data,
@@ -162,7 +163,10 @@ class CompactedReplicasTest {
                 + (value == null ? "" : new String(value, StandardCharsets.UTF_8));
     }
 
-    /** Reads until most of what was overwritten is gone; what is read must have been sent, and hold the latest values. */
+    /**
+     * Reads until most overwritten records have been removed. Each read must return only records that were sent,
+     * including the latest values.
+     */
     private void awaitCompacted(TestCluster<TestNode> cluster) {
         Properties client = client(cluster);
         client.put("auto.offset.reset", "earliest");
@@ -213,7 +217,7 @@ class CompactedReplicasTest {
         return all;
     }
 
-    /** By partition, from the files of a node that was stopped. */
+    /** Reads the latest values by partition from the files of a stopped node. */
     private static Map<Integer, Map<String, String>> latestOnDisk(Path node, Uuid topic) throws Exception {
         Map<Integer, Map<String, String>> all = new TreeMap<>();
         try (LogDirectory directory = LogDirectory.open(node, LogConfig.defaults(), LogListener.NONE)) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compacted topics as kafka-clients see them. */
+/** Tests compacted topics with kafka-clients. */
 @Tag("cluster")
 @Timeout(180)
 class CompactedTopicTest {
@@ -49,7 +49,7 @@ class CompactedTopicTest {
     @TempDir
     Path data;
 
-    /** What was sent: offset to key and value, by partition. */
+    /** The sent records by partition and offset. */
     private final Map<Integer, TreeMap<Long, String>> sent = new HashMap<>();
 
     private TestNode start() throws Exception {
@@ -68,7 +68,7 @@ class CompactedTopicTest {
         send(producer, partition, Map.of(key, value == null ? "" : value));
     }
 
-    /** Sends one batch; an empty value stands for a tombstone. */
+    /** Sends one batch. An empty value represents a tombstone. */
     private void send(KafkaProducer<byte[], byte[]> producer, int partition, Map<String, String> records)
             throws Exception {
         Map<String, Future<RecordMetadata>> answers = new TreeMap<>();
@@ -87,7 +87,7 @@ class CompactedTopicTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Everything a partition holds, as offset to key and value; each must be what was sent with that offset. */
+    /** Returns all records of a partition by offset. Each must match the record that was sent at that offset. */
     private SortedMap<Long, String> read(TestNode node, int partition) {
         TopicPartition at = new TopicPartition(TOPIC, partition);
         TreeMap<Long, String> found = new TreeMap<>();
@@ -135,7 +135,7 @@ class CompactedTopicTest {
     }
 
     @Test
-    void theLastRecordOfEachKeyStaysInEveryCodecAndOverARestart() throws Exception {
+    void lastRecordOfEachKeySurvivesInEveryCodecAndAcrossARestart() throws Exception {
         List<Map<Long, String>> compacted = new ArrayList<>();
         try (TestNode node = start()) {
             create(node, EAGER);
@@ -155,7 +155,7 @@ class CompactedTopicTest {
             awaitSizes(node, KEYS);
             try (KafkaProducer<byte[], byte[]> producer = node.producer()) {
                 for (int p = 0; p < CODECS.size(); p++) {
-                    send(producer, p, "key1", "last"); // something to compact, after the tombstone's time
+                    send(producer, p, "key1", "last"); // triggers compaction after the tombstone has expired
                 }
             }
             awaitSizes(node, KEYS - 1);
@@ -186,7 +186,7 @@ class CompactedTopicTest {
     }
 
     @Test
-    void aTopicIsCompactedOnceItsPolicySaysSo() throws Exception {
+    void topicIsCompactedOnceItsPolicyChangesToCompact() throws Exception {
         try (TestNode node = start();
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = node.producer()) {

@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups of the consumer protocol with the consumers of kafka-clients. */
+/** Tests groups that use the consumer protocol, with kafka-clients. */
 class ConsumerGroupNodeTest {
     private static final String[] FAST = {
         "group.consumer.heartbeat.interval.ms", "200", "offsets.topic.num.partitions", "2"
@@ -37,7 +37,7 @@ class ConsumerGroupNodeTest {
     private final List<KafkaConsumer<byte[], byte[]>> live = new ArrayList<>();
 
     @Test
-    void partitionsMoveAsMembersComeAndGoAndTopicsGrow() throws Exception {
+    void partitionsAreReassignedWhenMembersJoinOrLeaveAndTopicsGrow() throws Exception {
         try (TestNode node = TestNode.start(data, FAST);
                 Admin admin = node.admin()) {
             admin.createTopics(List.of(new NewTopic("orders", 6, (short) 1)))
@@ -64,7 +64,7 @@ class ConsumerGroupNodeTest {
     }
 
     @Test
-    void anExpressionAndItsCommitsSurviveARestart() throws Exception {
+    void regexSubscriptionAndItsCommitsSurviveARestart() throws Exception {
         int port;
         try (TestNode node = TestNode.start(data, FAST);
                 Admin admin = node.admin()) {
@@ -97,7 +97,7 @@ class ConsumerGroupNodeTest {
     }
 
     @Test
-    void membersOfBothProtocolsShareATopicAndTheClassicOneCarriesOn() throws Exception {
+    void membersOfBothProtocolsShareATopicAndTheClassicMemberTakesOver() throws Exception {
         try (TestNode node = TestNode.start(data, concat(FAST, "group.initial.rebalance.delay.ms", "0"));
                 Admin admin = node.admin()) {
             admin.createTopics(List.of(new NewTopic("orders", 4, (short) 1)))
@@ -154,7 +154,7 @@ class ConsumerGroupNodeTest {
         }
     }
 
-    /** Polls all members until the condition holds; at no time may two of them have one partition. */
+    /** Polls all members until the condition holds. No partition may ever be assigned to two members. */
     private void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three controllers apart from three brokers: what goes on while nobody can lead the metadata. */
+/** Tests three brokers with three dedicated controllers while there is no active controller. */
 @Timeout(180)
 @Tag("long")
 class ControllersAwayTest {
@@ -44,7 +44,7 @@ class ControllersAwayTest {
     private final AtomicLong consumed = new AtomicLong();
 
     @Test
-    void dataFlowsWithoutAMajorityOfControllersAndMetadataGoesOnWhenThereIsOneAgain() throws Exception {
+    void dataFlowsWithoutAControllerMajorityAndMetadataChangesResumeWithOne() throws Exception {
         start();
         String bootstrap = brokers.stream().map(TestNode::bootstrap).collect(Collectors.joining(","));
         Properties client = NumberedRecords.patientClient(bootstrap);
@@ -61,9 +61,8 @@ class ControllersAwayTest {
             int follower = leader % 3 + 1;
             controllers.get(leader).kill();
             controllers.get(follower).kill();
-            // From here on nobody leads the metadata, for as long as the test likes: every partition takes writes, and
-            // they are
-            // read in a group.
+            // There is no active controller from here on. Every partition still accepts writes, and a group consumes
+            // them.
             for (int round = 0; round < 3; round++) {
                 records.awaitEveryPartition();
                 awaitConsumed(consumed.get() + 200);
@@ -149,7 +148,7 @@ class ControllersAwayTest {
                 return;
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof TopicExistsException) {
-                    return; // an attempt that was given up came through
+                    return; // an attempt that timed out has succeeded
                 }
                 assertThat(e.getCause()).isInstanceOf(RetriableException.class);
                 assertThat(System.nanoTime()).as("in time").isLessThan(endNs);

@@ -150,7 +150,7 @@ class CoordinatorLimitsTest {
             of = "New coordinator state of one user once the budget is 80% full",
             value = CoordinatorMemory.ALLOWANCE_PERCENT,
             unit = "% of the budget",
-            error = "as for the whole budget")
+            error = "The same as for the whole budget")
     void stateBeyondTheBudgetIsRejected() throws Exception {
         List<String> groups = new ArrayList<>();
         int served = 0;
@@ -163,7 +163,7 @@ class CoordinatorLimitsTest {
                         .isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);
             }
         }
-        assertThat(served).as("users who got a part of the budget").isBetween(10, 12);
+        assertThat(served).as("users who received a share of the budget").isBetween(10, 12);
 
         String id = "i".repeat(10_000);
         assertThat(initProducer(id, 1000)).isEqualTo(Errors.POLICY_VIOLATION);
@@ -230,7 +230,7 @@ class CoordinatorLimitsTest {
         assertThat(synced.errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
     }
 
-    /** Runs after the test of the budget, because the ids stay until their sessions end. */
+    /** Runs after the budget test, because the ids remain until their sessions expire. */
     @Test
     @Order(Order.DEFAULT + 1)
     @Limit(

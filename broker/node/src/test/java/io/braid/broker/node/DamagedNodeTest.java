@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A whole node's data directory with one file of each kind damaged, one at a time: the node serves all that was written, with the topic's
- * settings as they were last, or says in one line why not, and which file it is. The files of the logs have tests of their own in
- * log-storage; here is one shard's, for what a node makes of them.
+ * Corrupts one file of each kind in a node's data directory, one at a time. The node must either serve all records with
+ * the topic's latest settings, or fail with one line that gives the reason and the file. The log files have their own
+ * tests in log-storage; this test covers one shard's files to check how the node reacts.
  */
 @Tag("long")
 @Timeout(180)
@@ -43,7 +43,7 @@ class DamagedNodeTest {
     private static final String TOPIC = "t";
     private static final int RECORDS = 200;
     private static final int PARTITIONS = 2;
-    /** So many changes of the metadata are worth a snapshot when the node stops. */
+    /** The number of metadata changes that causes a snapshot when the node stops. */
     private static final int CHANGES = 205;
 
     @TempDir
@@ -110,7 +110,7 @@ class DamagedNodeTest {
                         .get();
             }
         }
-        // And once more, so that there are entries behind the snapshot.
+        // Restart once more, so that the log has entries after the snapshot.
         TestNode.start(origin).close();
     }
 
@@ -119,7 +119,7 @@ class DamagedNodeTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> eachFile() throws IOException {
+    Stream<DynamicTest> nodeServesEverythingOrNamesTheCorruptFile() throws IOException {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(origin)) {
             files = walk.filter(Files::isRegularFile)
@@ -146,7 +146,7 @@ class DamagedNodeTest {
                 serves(node, file);
             } catch (NodeStartException refused) {
                 assertThat(refused.getMessage()).hasLineCount(1);
-                // Of a log whose end is gone the files that are left are named.
+                // If the end of a log is missing, the error names the remaining files.
                 boolean logIsGone = file.getFileName().toString().startsWith("log_inprogress_")
                         && (damage == Damage.REMOVED || damage == Damage.EMPTIED);
                 assertThat(refused.getMessage())
@@ -170,7 +170,7 @@ class DamagedNodeTest {
                     .isEqualTo(Long.toString(retentionMs(CHANGES)));
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 if (damaged.toString().endsWith(".log")) {
-                    continue; // what of it is lost is the business of DamagedFilesTest in log-storage
+                    continue; // DamagedFilesTest in log-storage checks which data is lost
                 }
                 assertThat(read(consumer, partition)).isEqualTo(WRITTEN.get(partition));
             }

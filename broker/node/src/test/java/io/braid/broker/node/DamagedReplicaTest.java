@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are killed at once, and one comes back without entries that it had forced. It still counts as in sync and may be
- * the first to be named leader; it must leave both to the others, without help, and lose nothing.
+ * Kills three nodes simultaneously and restarts one without entries that it had fsynced. That node is still in the ISR
+ * and may be elected leader first. It must give up both roles without intervention, and no data may be lost.
  */
 @Timeout(180)
 @Tag("long")
@@ -25,7 +25,7 @@ class DamagedReplicaTest {
     Path data;
 
     @Test
-    void replicaThatLostForcedEntriesLetsOthersLeadAndIsFilledFromThem() throws Exception {
+    void replicaThatLostFlushedEntriesYieldsLeadershipAndRecoversFromOthers() throws Exception {
         try (TestCluster<NodeProcess> cluster =
                 TestCluster.processes(data, 3, "min.insync.replicas", "2", "flush", "group", "shards.per.pool", "6")) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());

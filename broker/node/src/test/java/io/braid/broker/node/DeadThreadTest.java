@@ -15,7 +15,7 @@ class DeadThreadTest {
     Path data;
 
     @Test
-    void nodeStopsWhenAThreadDiesThatNobodyReplaces() throws Exception {
+    void nodeStopsWhenAnIrreplaceableThreadDies() throws Exception {
         try (BraidNode node = BraidNode.start(NodeConfig.parse(TestNode.config(data)))) {
             Thread replaced = new Thread(() -> {}, "braid-groups");
             node.onThreadDied(replaced, new IllegalStateException("a task failed"));

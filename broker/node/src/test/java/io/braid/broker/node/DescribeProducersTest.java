@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a cluster says of the producers that have written to a partition. */
+/** Tests the DescribeProducers API. */
 @Tag("cluster")
 @Timeout(180)
 class DescribeProducersTest {
@@ -58,7 +58,7 @@ class DescribeProducersTest {
     }
 
     @Test
-    void producerIsDescribedUntilItsTimeIsOver() throws Exception {
+    void producerIsDescribedUntilItExpires() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = node.producer()) {
@@ -85,20 +85,20 @@ class DescribeProducersTest {
                             Map.of(allBrokers, List.of(new AlterConfigOp(soon, AlterConfigOp.OpType.SET))))
                     .all()
                     .get();
-            ThreeNodes.await("the end of its time", () -> producers(admin, "a", new DescribeProducersOptions())
+            ThreeNodes.await("the producer has expired", () -> producers(admin, "a", new DescribeProducersOptions())
                     .isEmpty());
         }
     }
 
     @Test
-    void whatDoesNotExistHasAnError() throws Exception {
+    void unknownTopicOrPartitionReturnsAnError() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 RawConnection connection = new RawConnection(node)) {
             admin.createTopics(List.of(new NewTopic("a", Optional.of(1), Optional.empty())))
                     .all()
                     .get();
-            // The client asks again until the broker has taken the partition over.
+            // The client retries until the broker has become the partition's leader.
             assertThat(producers(admin, "a", new DescribeProducersOptions())).isEmpty();
             DescribeProducersRequestData request = new DescribeProducersRequestData()
                     .setTopics(new TopicRequestCollection(List.of(
@@ -123,7 +123,7 @@ class DescribeProducersTest {
     }
 
     @Test
-    void everyReplicaDescribesTheSameAndOthersRefuse() throws Exception {
+    void allReplicasDescribeTheSameProducersAndOtherBrokersRejectTheRequest() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             Admin admin = cluster.admin();
             admin.createTopics(List.of(new NewTopic("three", 1, (short) 3), new NewTopic("one", 1, (short) 1)))

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose file system fills up and gets room again. Needs the right to mount a tmpfs; skipped without it. */
+/** Fills a node's file system and then frees space. Skipped without permission to mount a tmpfs. */
 @Timeout(180)
 class DiskFullTest {
     private static final int FILLER_BYTES = 64 << 20;
@@ -41,16 +41,16 @@ class DiskFullTest {
         mountPoint = Files.createDirectory(directory.resolve("disk"));
         assumeTrue(
                 run("mount", "-t", "tmpfs", "-o", "size=192m", "tmpfs", mountPoint.toString()) == 0,
-                "a tmpfs cannot be mounted here: needs root on Linux");
+                "mounting a tmpfs requires root on Linux");
     }
 
     @AfterEach
     void unmount() throws Exception {
-        run("umount", "-l", mountPoint.toString()); // lazily: memory maps go when they are collected
+        run("umount", "-l", mountPoint.toString()); // lazy unmount: memory maps are released only by garbage collection
     }
 
     @Test
-    void fullDiskRefusesWritesKeepsReadsAndRecoversWhenThereIsSpace() throws Exception {
+    void fullDiskRejectsWritesServesReadsAndRecoversWhenSpaceIsFreed() throws Exception {
         Path filler = mountPoint.resolve("filler");
         Path data = mountPoint.resolve("data");
         try (TestNode node = TestNode.start(data, "log.min.free.bytes", Integer.toString(16 << 20))) {
@@ -75,7 +75,7 @@ class DiskFullTest {
         }
     }
 
-    /** Writes until the disk is full; returns the records acknowledged. */
+    /** Writes until the disk is full and returns the number of acknowledged records. */
     private static long fill(KafkaProducer<byte[], byte[]> producer) throws InterruptedException {
         for (long i = 0; i < 10_000; i++) {
             try {
@@ -106,7 +106,7 @@ class DiskFullTest {
                 "t", 0, null, ByteBuffer.allocate(100_000).putLong(number).array());
     }
 
-    /** Reads records 0, 1, 2 ... until {@code count} have come; returns how many came in order. */
+    /** Reads up to {@code count} records, numbered from 0, and returns how many arrived in order. */
     private static long read(TestNode node, long count) {
         TopicPartition t = new TopicPartition("t", 0);
         List<Long> numbers = new ArrayList<>();

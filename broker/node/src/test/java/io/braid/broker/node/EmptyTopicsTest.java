@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Topics that have been empty for as long as their rule says go, and nothing else does. */
+/** A topic is deleted only after it has been empty for the time that its rule specifies. */
 @Timeout(480)
 class EmptyTopicsTest {
     @TempDir
@@ -69,7 +69,7 @@ class EmptyTopicsTest {
     }
 
     @Test
-    void whatIsEmptyForLongGoesAndWhatHasRecordsStays() throws Exception {
+    void topicThatStaysEmptyIsDeletedAndTopicWithRecordsIsKept() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = node.producer()) {
@@ -95,12 +95,12 @@ class EmptyTopicsTest {
     }
 
     /**
-     * Topics are written to for the first time at about the moment at which they are deleted, while brokers are killed. The rule has them made
-     * again, and once a record is in one it stays.
+     * Writes the first record to each topic at about the time of its deletion, while brokers are killed. The rule
+     * recreates deleted topics, and a topic that has a record must not be deleted.
      */
     @Test
     @Tag("long")
-    void noAcknowledgedRecordGoesWithATopicThatSeemedEmpty() throws Exception {
+    void emptyTopicDeletionLosesNoAcknowledgedRecord() throws Exception {
         Random random = new Random(3);
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, "auto.create.topics.enable", "false");
                 KafkaProducer<byte[], byte[]> producer = producer(cluster.bootstrap())) {
@@ -118,7 +118,7 @@ class EmptyTopicsTest {
                     byte[] value = ripe.getBytes(StandardCharsets.UTF_8);
                     sent.put(ripe, producer.send(new ProducerRecord<>(ripe, random.nextInt(3), null, value)));
                 }
-                Thread.sleep(30); // a node that starts needs the processors too
+                Thread.sleep(30); // leaves CPU time for a starting node
             }
             kills.get();
             for (Future<RecordMetadata> each : sent.values()) {
@@ -136,7 +136,7 @@ class EmptyTopicsTest {
             assertThat(now.keySet()).containsExactlyInAnyOrderElementsOf(sent.keySet());
             assertThat(read(cluster.bootstrap(), now.keySet())).containsExactlyInAnyOrderElementsOf(sent.keySet());
             assertThat(now.entrySet())
-                    .as("some were made again, and some were not")
+                    .as("some topics were recreated and some were not")
                     .anyMatch(each -> each.getValue().equals(first.get(each.getKey())))
                     .anyMatch(each -> !each.getValue().equals(first.get(each.getKey())));
         }
@@ -153,7 +153,7 @@ class EmptyTopicsTest {
         }
     }
 
-    /** The id of a new topic; empty when it was made by an attempt whose answer got lost. */
+    /** Creates a topic and returns its id, or empty if an earlier attempt created it but its response was lost. */
     private static Optional<Uuid> create(Admin admin, String name) throws Exception {
         try {
             return Optional.of(admin.createTopics(List.of(new NewTopic(name, 3, (short) 3)))
@@ -176,7 +176,7 @@ class EmptyTopicsTest {
         return new KafkaProducer<>(p, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /** The values of all records. */
+    /** Returns the values of all records. */
     private static List<String> read(String bootstrap, Set<String> topics) {
         Properties p = new Properties();
         p.put("bootstrap.servers", bootstrap);

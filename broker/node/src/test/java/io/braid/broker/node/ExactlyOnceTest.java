@@ -31,7 +31,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions of real clients on a real node. */
+/** Tests transactions with real clients and a real node. */
 class ExactlyOnceTest {
     private static final int PARTITIONS = 20;
 
@@ -39,7 +39,7 @@ class ExactlyOnceTest {
     Path data;
 
     @Test
-    void whatIsAbortedIsNeverReadAndWhatIsCommittedIsReadWhole() throws Exception {
+    void abortedRecordsAreNeverReadAndCommittedRecordsAreAllRead() throws Exception {
         try (TestNode node = TestNode.start(data)) {
             create(node, "t");
             try (KafkaProducer<byte[], byte[]> producer = producer(node, "x")) {
@@ -64,7 +64,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void nobodyReadsPastAnOpenTransactionButWhoWantsTo() throws Exception {
+    void onlyReadUncommittedConsumersReadPastAnOpenTransaction() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = producer(node, "x");
@@ -91,7 +91,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aSecondProducerOfTheSameIdFencesTheFirst() throws Exception {
+    void secondProducerWithTheSameTransactionalIdFencesTheFirst() throws Exception {
         try (TestNode node = TestNode.start(data);
                 KafkaProducer<byte[], byte[]> first = producer(node, "x");
                 KafkaProducer<byte[], byte[]> second = producer(node, "x")) {
@@ -215,7 +215,7 @@ class ExactlyOnceTest {
                 .offset();
     }
 
-    /** Which values each partition has, as written by {@link #writeEverywhere}. */
+    /** Returns the values that {@link #writeEverywhere} writes to each partition. */
     private static Map<Integer, List<Integer>> numbered(Integer... values) {
         Map<Integer, List<Integer>> all = new HashMap<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -224,7 +224,7 @@ class ExactlyOnceTest {
         return all;
     }
 
-    /** Reads committed records, at least so many and then whatever else there is. */
+    /** Reads at least {@code count} committed records, and then any others that are available. */
     private static Map<Integer, List<Integer>> read(TestNode node, String topic, int count) {
         Map<Integer, List<Integer>> found = new HashMap<>();
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(node, "reader")) {

@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Follows records over HTTP as a browser does: it comes again whenever the stream ends, and says what it saw last. */
+/**
+ * Follows records over HTTP like a browser: reconnects whenever the stream ends, and sends the id of the last event.
+ */
 final class FollowedRecords implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long PAUSE_MS = 100;
@@ -36,7 +38,7 @@ final class FollowedRecords implements AutoCloseable {
         return records;
     }
 
-    /** Whether the node has said where the first stream begins. */
+    /** Returns whether the node has reported the start position of the first stream. */
     boolean begun() {
         return begun;
     }
@@ -81,7 +83,7 @@ final class FollowedRecords implements AutoCloseable {
                 event = line.substring(7);
             } else if (line.startsWith("data: ")) {
                 data = line.substring(6);
-            } else if (line.isEmpty() && !data.isEmpty()) { // only a whole event counts
+            } else if (line.isEmpty() && !data.isEmpty()) { // ignore incomplete events
                 if (event.equals("record")) {
                     records.add(JSON.readTree(data));
                 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node starts on what one left that wrote the formats of metadata.version 4: groups of both protocols and their offsets in
- * the layout of Kafka, and the notes of a controller beside its Raft log.
+ * Starts a node on data in the formats of metadata.version 4: groups of both protocols and their offsets in Kafka's
+ * layout, and the controller's files alongside its Raft log.
  */
 @Timeout(180)
 class FourthLevelTest {
@@ -24,7 +24,7 @@ class FourthLevelTest {
     Path data;
 
     @Test
-    void groupsOfBothProtocolsAndTheirOffsetsAreThere() throws Exception {
+    void groupsOfBothProtocolsAndTheirOffsetsAreLoaded() throws Exception {
         ReleasedData.unpack("metadata-version-4-node.zip", data);
         for (int start = 0; start < 2; start++) {
             try (TestNode node = TestNode.start(data);

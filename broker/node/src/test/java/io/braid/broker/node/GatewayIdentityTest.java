@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rights and quotas are those of who logged in at the gateway, whichever broker decides: brokers themselves may do everything here. */
+/**
+ * Every broker applies the ACLs and quotas of the user who authenticated at the gateway. The brokers themselves have
+ * all permissions in this test.
+ */
 @Timeout(300)
 class GatewayIdentityTest {
     private static final int PARTITIONS = 12;
@@ -44,7 +47,7 @@ class GatewayIdentityTest {
         Properties client = GatewayTest.client(cluster.gateway(1));
         client.put("security.protocol", "SASL_PLAINTEXT");
         client.put("sasl.mechanism", "PLAIN");
-        client.put("enable.idempotence", "false"); // which would need another right
+        client.put("enable.idempotence", "false"); // idempotence would require another permission
         client.put(
                 "sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + user
@@ -53,7 +56,7 @@ class GatewayIdentityTest {
     }
 
     @Test
-    void everyBrokerDecidesForTheClientAndNotForTheGateway() throws Exception {
+    void everyBrokerAuthorizesTheClientRatherThanTheGateway() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(
                 data,
                 3,
@@ -106,7 +109,7 @@ class GatewayIdentityTest {
         }
     }
 
-    /** What brokers told a client to wait for its quota. */
+    /** Returns the longest throttle time that brokers reported to the producer. */
     private static double longestWaitMs(KafkaProducer<String, String> producer) {
         return producer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals("produce-throttle-time-max"))

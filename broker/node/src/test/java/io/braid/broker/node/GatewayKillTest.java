@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An idempotent producer and a group that reach one address only, while brokers are killed and started again in turn: the clients see a pause and no error.
+ * Kills and restarts brokers in turn while an idempotent producer and a consumer group connect to a single address. The
+ * clients must see a pause but no error.
  */
 @Timeout(600)
 @Tag("long")
@@ -57,13 +58,13 @@ class GatewayKillTest {
     void clientsSeeAPauseAndNoErrorWhileTheOtherBrokersAreKilledInTurn() throws Exception {
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, settings())) {
             long retries = killInTurn(cluster, cluster.gateway(1), 2, 3);
-            assertThat(retries).as("batches sent again by the client").isZero();
+            assertThat(retries).as("records that the client retried").isZero();
         }
     }
 
-    /** Whoever loses its connection goes on at another gateway, which looks like the one before. */
+    /** A client that loses its connection continues at another gateway, which presents the same identity. */
     @Test
-    void behindALoadBalancerAnyBrokerMayBeKilled() throws Exception {
+    void anyBrokerMayBeKilledBehindALoadBalancer() throws Exception {
         try (LoadBalancer balancer = new LoadBalancer()) {
             String[] settings =
                     settings("advertised.listeners", "PLAINTEXT://127.0.0.1:{kafka},GATE://" + balancer.address());
@@ -80,14 +81,17 @@ class GatewayKillTest {
                 .toArray(String[]::new);
     }
 
-    /** Kills and starts brokers while clients write and read; returns how often the producer had to send a batch again. */
+    /**
+     * Kills and restarts brokers while clients produce and consume. Returns the number of records that the producer
+     * retried.
+     */
     private long killInTurn(TestCluster<NodeProcess> cluster, String address, int... victims) throws Exception {
         cluster.createTopic(TOPIC, PARTITIONS, Map.of());
         cluster.awaitInSync(TOPIC, 3);
         Properties client = NumberedRecords.patientClient(address);
         Thread consumer = new Thread(() -> consume(NumberedRecords.patientClient(address)));
         consumer.start();
-        int roundMs = PARTITIONS; // a record to each, which makes a thousand a second
+        int roundMs = PARTITIONS; // one record per partition and round, or 1,000 records per second
         try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, roundMs)) {
             records.start();
             records.awaitAcks(2_000);
@@ -95,17 +99,17 @@ class GatewayKillTest {
                 long killedNs = System.nanoTime();
                 cluster.take(victim).kill();
                 long pauseMs = (records.awaitEveryPartition() - killedNs) / 1_000_000;
-                System.out.println("writes through a gateway after kill -9 of " + victim + ", ms: " + pauseMs);
+                System.out.println("writes through a gateway resumed after kill -9 of " + victim + ", in ms: " + pauseMs);
                 cluster.start(victim);
                 cluster.awaitInSync(TOPIC, 3);
                 records.awaitAcks(records.acks() + 2_000);
             }
             records.finish();
-            ThreeNodes.await("all is read", () -> read.get() >= records.acks() || !failed.isEmpty());
+            ThreeNodes.await("all records are consumed", () -> read.get() >= records.acks() || !failed.isEmpty());
             stop.set(true);
             consumer.join();
             assertThat(failed).isEmpty();
-            assertThat(read).as("read once").hasValue(records.acks());
+            assertThat(read).as("each record is consumed once").hasValue(records.acks());
             records.check(client);
             return records.retries();
         } finally {

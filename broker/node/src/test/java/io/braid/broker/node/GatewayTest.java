@@ -63,7 +63,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real clients that reach one of three nodes only, by its gateway, and use partitions, groups and transactions of all. */
+/**
+ * Real clients connect only to the gateway of one of three nodes, and use the partitions, groups and transactions of
+ * all three.
+ */
 @Timeout(180)
 class GatewayTest {
     static final String[] GATEWAYS = {
@@ -130,7 +133,7 @@ class GatewayTest {
     }
 
     @Test
-    void theClusterLooksLikeTheOneNodeThatTheClientReaches() throws Exception {
+    void clusterAppearsAsTheSingleNodeThatTheClientConnectsTo() throws Exception {
         topic("one-node");
         for (int node = 1; node <= 3; node++) {
             try (Admin admin = Admin.create(behind(node))) {
@@ -188,11 +191,11 @@ class GatewayTest {
     }
 
     @Test
-    void groupsOfBothProtocolsWorkWhoeverCoordinatesThem() throws Exception {
+    void groupsOfBothProtocolsWorkWithAnyCoordinator() throws Exception {
         topic("groups");
         produce(behind(2), "groups", 240);
         for (String protocol : List.of("classic", "consumer")) {
-            for (int i = 0; i < 6; i++) { // so that all brokers coordinate some
+            for (int i = 0; i < 6; i++) { // enough groups for every broker to coordinate some
                 Properties client = behind(1 + i % 3);
                 client.put("group.id", protocol + i);
                 client.put("group.protocol", protocol);
@@ -220,7 +223,7 @@ class GatewayTest {
     }
 
     @Test
-    void transactionsAreCommittedAndAbortedWhoeverCoordinatesThem() throws Exception {
+    void transactionsCommitAndAbortWithAnyCoordinator() throws Exception {
         topic("transactions");
         for (int i = 0; i < 6; i++) {
             Properties client = behind(1 + i % 3);
@@ -255,7 +258,7 @@ class GatewayTest {
     }
 
     @Test
-    void operatorsAskOneBrokerAboutAll() throws Exception {
+    void operatorRequestsToOneBrokerCoverAllBrokers() throws Exception {
         topic("operated");
         produce(behind(1), "operated", 240);
         try (Admin admin = Admin.create(behind(2))) {
@@ -275,7 +278,7 @@ class GatewayTest {
         }
         try (Connection gateway = new Connection(cluster.gateway(3), OperatorApis.CATALOG)) {
             DescribeShardsResponse shards = gateway.ask(new DescribeShardsRequest(""), DescribeShardsResponse.class);
-            assertThat(shards.listener()).as("to reach others by").isEmpty();
+            assertThat(shards.listener()).as("the listener for connecting to other brokers").isEmpty();
             assertThat(shards.image().brokers()).hasSize(3);
             for (int broker = 1; broker <= 3; broker++) {
                 ShardStatsResponse stats = gateway.ask(new ShardStatsRequest(broker), ShardStatsResponse.class);
@@ -285,7 +288,7 @@ class GatewayTest {
     }
 
     @Test
-    void pagesHaveWhatAllBrokersHave() throws Exception {
+    void pagesIncludeTheEntriesOfAllBrokers() throws Exception {
         topic("paged");
         produce(behind(1), "paged", 240);
         Set<String> groups = IntStream.range(0, 9).mapToObj(i -> "paged" + i).collect(Collectors.toSet());
@@ -312,7 +315,7 @@ class GatewayTest {
     }
 
     @Test
-    void allRequestsButWatchesAreOffered() throws Exception {
+    void allApisExceptWatchesAreAdvertised() throws Exception {
         String brokers = cluster.bootstrap();
         Set<Short> missing = offered(brokers.substring(0, brokers.indexOf(',')));
         missing.removeAll(offered(cluster.gateway(1)));
@@ -359,7 +362,7 @@ class GatewayTest {
         }
     }
 
-    /** Sends what Kafka's clients do not. */
+    /** Sends requests that Kafka's clients do not send. */
     private static final class Connection implements AutoCloseable {
         private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         private final ProtocolClient client;
@@ -371,7 +374,7 @@ class GatewayTest {
                     .get();
         }
 
-        /** In version 0. */
+        /** Sends a request in version 0 and returns the response. */
         <T> T ask(ApiMessage request, Class<T> answer) throws Exception {
             return answer.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(30))
                     .get());
@@ -385,7 +388,7 @@ class GatewayTest {
     }
 
     @Test
-    void aLargeBatchGoesThroughWhole() throws Exception {
+    void largeBatchIsForwardedIntact() throws Exception {
         topic("large");
         String large = "x".repeat(900_000);
         Properties client = behind(1);

@@ -33,15 +33,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fifty members (KIP-848) share 100,000 partitions of a real node. They speak raw heartbeats and do at once what they are told; how
- * long it took after the last of them joined is printed.
+ * Fifty members (KIP-848) share 100,000 partitions on a real node. They send raw heartbeats and acknowledge each
+ * assignment immediately. Prints the time that the group takes to converge after the last member joins.
  */
 @Tag("long")
 @Timeout(180)
 class GroupAtScaleTest {
     private static final int PARTITIONS = 100_000;
     private static final int MEMBERS = 50;
-    private static final short FIND_COORDINATOR_VERSION = 4; // the first with several keys
+    private static final short FIND_COORDINATOR_VERSION = 4; // the first version with multiple keys
     private static final short HEARTBEAT_VERSION = 1;
 
     @TempDir
@@ -56,7 +56,7 @@ class GroupAtScaleTest {
         int epoch;
         Uuid topic = Uuid.ZERO_UUID;
         BitSet owned = new BitSet();
-        boolean tells; // what it owns, with the next heartbeat
+        boolean tells; // whether the next heartbeat reports the owned partitions
     }
 
     @BeforeEach
@@ -103,7 +103,7 @@ class GroupAtScaleTest {
                 MEMBERS, PARTITIONS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - joinedNs), rounds);
     }
 
-    /** Asking for the coordinator is what creates the topic of the offsets. */
+    /** Waits for the coordinator. The first FindCoordinator request creates the offsets topic. */
     private void awaitCoordinator() throws Exception {
         short error;
         do {
@@ -159,11 +159,11 @@ class GroupAtScaleTest {
         }
     }
 
-    /** Whether all partitions are owned, evenly; fails when one is owned twice. */
+    /** Returns whether all partitions are assigned evenly. Fails if a partition has two owners. */
     private static boolean settled(List<Member> members) {
         BitSet all = new BitSet();
         for (Member member : members) {
-            assertThat(member.owned.intersects(all)).as("owned twice").isFalse();
+            assertThat(member.owned.intersects(all)).as("a partition has two owners").isFalse();
             all.or(member.owned);
         }
         return all.cardinality() == PARTITIONS

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The node that coordinates a group goes away, and another goes on with its members and offsets. */
+/** Stops the node that coordinates a group. Another node must take over its members and offsets. */
 @Timeout(180)
 class GroupFailoverTest {
     private static final TopicPartition TP = new TopicPartition("t", 0);
@@ -32,7 +32,7 @@ class GroupFailoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void anotherNodeGoesOnWithTheGroup(String protocol) throws Exception {
+    void anotherNodeTakesOverTheGroup(String protocol) throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, "group.initial.rebalance.delay.ms", "0");
                 KafkaConsumer<byte[], byte[]> consumer = member(cluster.bootstrap(), protocol)) {
             Admin admin = cluster.admin();
@@ -75,7 +75,7 @@ class GroupFailoverTest {
         return new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** Polls until the consumer owns the partition and a commit of it is acknowledged. */
+    /** Polls until the consumer owns the partition and its offset commit succeeds. */
     private static void commit(KafkaConsumer<byte[], byte[]> consumer, long offset) {
         long end = System.nanoTime() + 60_000_000_000L;
         while (true) {
@@ -86,7 +86,7 @@ class GroupFailoverTest {
                     consumer.commitSync(Map.of(TP, new OffsetAndMetadata(offset)), Duration.ofSeconds(5));
                     return;
                 } catch (CommitFailedException | RetriableException e) {
-                    // the coordinator moves; once more
+                    // The coordinator is moving; retry.
                 }
             }
         }

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node is killed again and again under groups that commit all the time, in both protocols: no committed offset goes back,
- * and the groups go on by themselves. {@code -Dbraid.kill.groups=20 -Dbraid.kill.members=5} for the large run.
+ * Repeatedly kills a node while groups of both protocols commit continuously. No committed offset may regress, and the
+ * groups must recover without intervention. Use {@code -Dbraid.kill.groups=20 -Dbraid.kill.members=5} for a large run.
  */
 @Timeout(600)
 @Tag("long")
@@ -52,7 +52,7 @@ class GroupKillTest {
     private final AtomicBoolean stop = new AtomicBoolean();
 
     @Test
-    void noCommittedOffsetGoesBackAndTheGroupsGoOn() throws Exception {
+    void noCommittedOffsetRegressesAndTheGroupsRecover() throws Exception {
         int port = ThreeNodes.freePort();
         String[] settings = {"listeners", "PLAINTEXT://127.0.0.1:" + port, "group.initial.rebalance.delay.ms", "0"};
         Properties client = new Properties();
@@ -128,11 +128,11 @@ class GroupKillTest {
                     (tp, offset) -> acknowledged.merge(group + "/" + tp.partition(), offset.offset(), Math::max));
             commits.computeIfAbsent(group, key -> new AtomicLong()).incrementAndGet();
         } catch (CommitFailedException | RetriableException e) {
-            // out of the group, or the node is away: the next poll sees to it
+            // The member has left the group or the node is down; the next poll recovers.
         }
     }
 
-    /** Waits until every group has committed often enough once more, and owns every partition. */
+    /** Waits until every group has committed for every partition and has completed another round of commits. */
     private void awaitCommits() throws InterruptedException {
         Map<String, Long> from = new HashMap<>();
         commits.forEach((group, count) -> from.put(group, count.get()));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lag of a group on three nodes, whose partitions are led by all of them. */
+/** Tests the lag metric of a group whose partition leaders are spread over three nodes. */
 @Timeout(180)
 @Tag("long")
 class GroupLagTest {
@@ -32,7 +32,7 @@ class GroupLagTest {
     Path data;
 
     @Test
-    void theCoordinatorsNodeShowsTheLagOverAllPartitions() throws Exception {
+    void coordinatorNodeReportsTheLagOfAllPartitions() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic("t", PARTITIONS, Map.of());
             cluster.awaitInSync("t", 3);
@@ -52,7 +52,7 @@ class GroupLagTest {
         }
     }
 
-    /** Waits until one of the nodes shows it, which it does every 10 s. */
+    /** Waits until a node reports the lag, which is updated every 10 s. */
     private static double awaitLag(TestCluster<TestNode> cluster) throws Exception {
         long endNs = System.nanoTime() + 60_000_000_000L;
         while (System.nanoTime() < endNs) {

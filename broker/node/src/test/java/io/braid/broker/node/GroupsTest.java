@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups of real consumers on a real node, in both protocols. */
+/** Tests groups of both protocols with real consumers and a real node. */
 class GroupsTest {
     private static final String[] QUICK = {"group.initial.rebalance.delay.ms", "0"};
 
@@ -34,7 +34,7 @@ class GroupsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void consumersShareATopicAndGoOnWhereTheyCommittedAfterARestart(String protocol) throws Exception {
+    void consumersShareATopicAndResumeFromCommittedOffsetsAfterARestart(String protocol) throws Exception {
         try (TestNode node = TestNode.start(data, QUICK)) {
             create(node, "t", 4);
             produce(node, "t", 4, 10);
@@ -111,7 +111,7 @@ class GroupsTest {
     }
 
     @Test
-    void offsetsOfADeletedTopicAreGoneWithIt() throws Exception {
+    void deletingATopicDeletesItsOffsets() throws Exception {
         try (TestNode node = TestNode.start(data, QUICK);
                 Admin admin = node.admin()) {
             create(node, "t", 1);

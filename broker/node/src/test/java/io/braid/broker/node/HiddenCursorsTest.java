@@ -49,12 +49,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pages as seen by users who may describe only the resources with the prefix "open". */
+/** Tests paged listings for users who may describe only the resources with the prefix "open". */
 @Timeout(180)
 class HiddenCursorsTest {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final int COORDINATOR_PARTITIONS = 50;
-    /** More than one partition contributes to a page. */
+    /** More ids than one partition contributes to a page. */
     private static final int HIDDEN_IDS = 250;
 
     private static TestNode node;
@@ -121,7 +121,7 @@ class HiddenCursorsTest {
     }
 
     @Test
-    void thePageOfGroupsSkipsHiddenOnes() throws Exception {
+    void groupPageSkipsHiddenGroups() throws Exception {
         Map<TopicPartition, OffsetAndMetadata> offset =
                 Map.of(new TopicPartition("open1.a", 0), new OffsetAndMetadata(0));
         for (var committed : ids().stream()
@@ -137,7 +137,7 @@ class HiddenCursorsTest {
     }
 
     @Test
-    void thePageOfTransactionalIdsSkipsHiddenOnes() throws Exception {
+    void transactionPageSkipsHiddenIds() throws Exception {
         admin.createAcls(List.of(new AclBinding(
                         new ResourcePattern(ResourceType.TRANSACTIONAL_ID, "*", PatternType.LITERAL),
                         new AccessControlEntry("User:*", "127.0.0.2", AclOperation.WRITE, AclPermissionType.ALLOW))))

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Consumers that subscribe by a pattern, and topics that they may not know of. */
+/** Tests pattern subscriptions that match topics which the consumer is not authorized to describe. */
 @Timeout(180)
 class HiddenTopicsTest {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -40,7 +40,7 @@ class HiddenTopicsTest {
 
     @ParameterizedTest
     @CsvSource({"classic, false", "consumer, false", "consumer, true"})
-    void aPatternStandsForTheTopicsThatItsReaderMayDescribe(String protocol, boolean byBroker) throws Exception {
+    void patternMatchesOnlyTopicsThatTheConsumerMayDescribe(String protocol, boolean byBroker) throws Exception {
         try (TestNode node = TestNode.start(
                         data,
                         "listeners",
@@ -76,7 +76,7 @@ class HiddenTopicsTest {
                     consumer.subscribe(Pattern.compile(".*-[ab]"));
                 }
                 await(consumer, Set.of("open-a"));
-                assertThat(given(admin)).as("ids that a client cannot name").containsExactly("open-a");
+                assertThat(given(admin)).as("the assignment, including topic ids that the client cannot resolve").containsExactly("open-a");
                 assertThat(consumer.listTopics()).containsOnlyKeys("open-a");
 
                 allow(admin, ResourceType.TOPIC, "shut-b");
@@ -85,7 +85,7 @@ class HiddenTopicsTest {
         }
     }
 
-    /** Waits until these are the consumer's topics. It must never have others than a clerk may have. */
+    /** Waits until the consumer is assigned exactly these topics. It must never be assigned any other. */
     private static void await(KafkaConsumer<byte[], byte[]> consumer, Set<String> topics) {
         long startNs = System.nanoTime();
         Set<String> has = Set.of();
@@ -97,7 +97,10 @@ class HiddenTopicsTest {
         }
     }
 
-    /** The topics that the broker has given the group's members, whether they know them or not. */
+    /**
+     * Returns the topics that the broker has assigned to the group's members, whether or not the members can resolve
+     * them.
+     */
     private static Set<String> given(Admin admin) throws Exception {
         ConsumerGroupDescription group = admin.describeConsumerGroups(List.of("clerks"))
                 .all()

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The HTTP interface of a node with logins, ACLs and TLS: the same users, and the same rights. */
+/**
+ * Tests the HTTP interface with authentication, ACLs and TLS. It has the same users and permissions as the Kafka
+ * listeners.
+ */
 @Timeout(180)
 class HttpAccessTest {
     @TempDir
@@ -24,7 +27,7 @@ class HttpAccessTest {
     }
 
     @Test
-    void usersHaveTheRightsThatTheyHaveInKafkasProtocol() throws Exception {
+    void usersHaveTheSamePermissionsAsInTheKafkaProtocol() throws Exception {
         Path users = Files.writeString(
                 data.resolve("users"), "admin=SCRAM-SHA-256=[password=first]\nalice=SCRAM-SHA-512=[password=second]\n");
         TestStores stores = new TestStores(Files.createDirectory(data.resolve("stores")));

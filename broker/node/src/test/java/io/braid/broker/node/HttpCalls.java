@@ -11,7 +11,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-/** Uses the HTTP interface of a node as curl does. */
+/** A minimal client for a node's HTTP interface. */
 final class HttpCalls {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -34,7 +34,7 @@ final class HttpCalls {
         this.base = scheme + "://" + address;
     }
 
-    /** What came back; without a body the JSON is missing. */
+    /** An HTTP response. Its JSON is a missing node if there is no body. */
     record Reply(int status, HttpHeaders headers, String text) {
         JsonNode json() {
             try {
@@ -61,7 +61,7 @@ final class HttpCalls {
         return send("POST", path, json, headers);
     }
 
-    /** @param headers name, value, name, value ... */
+    /** @param headers alternating header names and values */
     Reply send(String method, String path, String json, String... headers) throws IOException, InterruptedException {
         HttpRequest.Builder request = request(path, headers)
                 .method(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any node answers for the whole cluster. */
+/** Any node serves HTTP requests for the whole cluster. */
 @Timeout(180)
 @Tag("cluster")
 class HttpClusterTest {
@@ -23,7 +23,7 @@ class HttpClusterTest {
     Path data;
 
     @Test
-    void everyNodeWritesAndReadsWhatOthersLead() throws Exception {
+    void everyNodeWritesAndReadsPartitionsThatOthersLead() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic("t", PARTITIONS, Map.of());
             cluster.awaitInSync("t", 3);
@@ -41,7 +41,7 @@ class HttpClusterTest {
                                     "" + i);
                     assertThat(written.status()).as(written.text()).isEqualTo(200);
                 }
-                for (HttpCalls node : nodes) { // whether it leads the partition or not
+                for (HttpCalls node : nodes) { // whether or not it leads the partition
                     Reply late = node.post(
                             "/v1/topics/t/records", "{'partition': " + partition + ", 'value': 1}", "if-match", "1");
                     assertThat(late.status()).as(late.text()).isEqualTo(412);
@@ -92,7 +92,7 @@ class HttpClusterTest {
                 .isEqualTo(200);
         for (HttpCalls node : nodes) {
             while (node.get("/v1/groups/g").json().path("lag").asInt() != PARTITIONS) {
-                Thread.sleep(10); // the lag of a view is left out while counting takes too long
+                Thread.sleep(10); // the lag of a view is omitted if counting takes too long
             }
             assertThat(node.get("/v1/groups/g").json().get("partitions").findValues("lag"))
                     .allMatch(lag -> lag.asInt() <= PARTITIONS);

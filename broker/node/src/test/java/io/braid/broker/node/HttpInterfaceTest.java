@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The HTTP interface of a node alone, as curl sees it. */
+/** Tests the HTTP interface of a single node with a plain HTTP client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpInterfaceTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -66,7 +66,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void firstRecordMakesItsTopicAndIsReadBack() throws Exception {
+    void firstRecordCreatesItsTopicAndIsReadBack() throws Exception {
         Reply written = http.post(
                 "/v1/topics/order.1/records",
                 "{'key': 'o1', 'value': {'total': 1.50}, 'headers': [{'name': 'by', 'value': 'curl'}]}");
@@ -90,7 +90,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void topicsComeInPagesByPrefix() throws Exception {
+    void topicsArePagedByPrefix() throws Exception {
         for (int i = 0; i < 5; i++) {
             create("paged." + i, i + 1);
         }
@@ -120,9 +120,9 @@ class HttpInterfaceTest {
         assertThat(texts(one.get("settings"), "key")).contains("retention.ms");
     }
 
-    /** Each partition has every third record, so that only their times say in which order they came. */
+    /** Each partition has every third record, so only the timestamps determine the order. */
     @Test
-    void recordsOfPartitionsAreInTheOrderOfTime() throws Exception {
+    void recordsOfAllPartitionsAreOrderedByTimestamp() throws Exception {
         create("timed", 3);
         long now = System.currentTimeMillis();
         try (KafkaProducer<byte[], byte[]> producer = node.producer()) {
@@ -162,7 +162,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void ofSeveralWhoWantTheSamePlaceOneGetsIt() throws Exception {
+    void onlyOneConditionalWriteToAnOffsetSucceeds() throws Exception {
         String first = "/v1/topics/order.race/records";
         assertThat(http.post(first, "{'value': 0}", "if-match", "\"0\"").status())
                 .isEqualTo(200);
@@ -389,7 +389,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void followedRecordsComeOnceAndAreFiltered() throws Exception {
+    void followedRecordsArriveOnceAndAreFiltered() throws Exception {
         create("followed", 2);
         try (FollowedRecords all = new FollowedRecords(http, "/v1/topics/followed/records?from=latest");
                 FollowedRecords some = new FollowedRecords(http, "/v1/topics/followed/records?key=b*")) {
@@ -408,7 +408,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void topicsAreMadeChangedAndDeleted() throws Exception {
+    void topicsAreCreatedAlteredAndDeleted() throws Exception {
         Reply made =
                 http.post("/v1/topics", "{'name': 'made', 'partitions': 2, 'settings': {'retention.ms': 1000000}}");
         assertThat(made.status()).as(made.text()).isEqualTo(201);
@@ -427,9 +427,9 @@ class HttpInterfaceTest {
         assertThat(http.get("/v1/topics/made").status()).isEqualTo(404);
     }
 
-    /** More partitions than are looked at for an answer. */
+    /** The topic has more partitions than the node scans for one response. */
     @Test
-    void sumsOfVeryManyPartitionsComeABitLater() throws Exception {
+    void totalsOfVeryManyPartitionsAreComputedInTheBackground() throws Exception {
         create("wide.one", 45_000);
         http.post(
                 "/v1/topics/wide.one/records",
@@ -449,7 +449,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void batchThatIsTooLargeIsNamedWithItsSize() throws Exception {
+    void errorForAnOversizedBatchStatesItsSize() throws Exception {
         try (var admin = node.admin()) {
             admin.createTopics(List.of(new NewTopic("large", 1, (short) 1)
                             .configs(Map.of("max.message.bytes", Integer.toString(20 << 20)))))
@@ -470,7 +470,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void groupsShowHowFarTheyAreBehindAndAreReset() throws Exception {
+    void groupsReportTheirLagAndCanBeReset() throws Exception {
         http.post("/v1/topics/read/records", "{'records': [{'value': 1}, {'value': 2}, {'value': 3}]}");
         try (KafkaConsumer<byte[], byte[]> consumer = node.consumer("group.id", "readers")) {
             TopicPartition partition = new TopicPartition("read", 0);
@@ -493,7 +493,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void clusterIsShown() throws Exception {
+    void clusterIsDescribed() throws Exception {
         JsonNode overview = http.get("/v1/overview").json();
         assertThat(overview.at("/brokers/0/state").asText())
                 .as(overview.toString())
@@ -523,14 +523,14 @@ class HttpInterfaceTest {
         "POST,   /v1/topics/a/records,              {`key`: 1},                       400 INVALID_REQUEST",
         "POST,   /v1/topics/a/records,              {`value`: {`base64`: `=`}},       400 INVALID_REQUEST",
     })
-    void whatIsWrongIsNamed(String method, String path, String body, String expected) throws Exception {
+    void errorNamesTheProblem(String method, String path, String body, String expected) throws Exception {
         Reply reply = http.send(method, path, body == null ? "" : body.replace('`', '\''));
         assertThat(reply.status() + " " + reply.error()).as(reply.text()).isEqualTo(expected);
         assertThat(reply.json().at("/error/message").asText()).isNotEmpty();
     }
 
     @Test
-    void otherSitesMayDoNothing() throws Exception {
+    void crossSiteRequestsAreRejected() throws Exception {
         assertThat(http.get("/v1/topics", "origin", "https://evil.example").status())
                 .isEqualTo(403);
         assertThat(http.get("/v1/topics", "origin", "http://" + node.adminAddress())

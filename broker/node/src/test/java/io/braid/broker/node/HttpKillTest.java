@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody follows an order while others write to it, each event on condition that it is the next, and the node is killed. */
+/**
+ * Kills the node while one client follows a topic and another appends events conditionally, each at the expected
+ * offset.
+ */
 @Timeout(300)
 class HttpKillTest {
     private static final int EVENTS = 120;
@@ -22,7 +25,7 @@ class HttpKillTest {
     Path data;
 
     @Test
-    void nothingIsMissedAndNothingComesTwice() throws Exception {
+    void noEventIsLostOrDuplicated() throws Exception {
         String address = "127.0.0.1:" + ThreeNodes.freePort();
         NodeProcess node = NodeProcess.startWithHeap("256m", data, "admin.listener", address);
         HttpCalls http = new HttpCalls(address);
@@ -77,7 +80,10 @@ class HttpKillTest {
         }
     }
 
-    /** Writes the next event. Whoever gets no answer looks at where the order ends; the condition keeps it from being written twice. */
+    /**
+     * Writes the next event and returns the number of the event to write after it. A write without a response is
+     * retried; its condition prevents a duplicate.
+     */
     private static int write(HttpCalls http, int next) throws InterruptedException {
         try {
             Reply reply = http.post(
@@ -87,7 +93,7 @@ class HttpKillTest {
             }
             if (reply.status() == 412) {
                 assertThat(reply.json().at("/error/end").asInt())
-                        .as("nobody else writes")
+                        .as("there is no other writer")
                         .isEqualTo(next + 1);
                 return next + 1;
             }

@@ -95,7 +95,7 @@ class HttpLimitsTest {
         node.kill();
     }
 
-    /** Uses new connections, which the node must accept whatever the old ones do. */
+    /** Checks that the node serves new connections, regardless of what the existing ones do. */
     private void assertServes() throws Exception {
         http = new HttpCalls(node.adminAddress());
         assertThat(post(RECORDS, "{'value': 1}").status()).isEqualTo(200);
@@ -239,7 +239,7 @@ class HttpLimitsTest {
             error = "HTTP 400")
     @Limit(
             kind = INPUT,
-            of = "Log that an HTTP read scans (`maxBytes`)",
+            of = "Bytes of log that an HTTP read scans (`maxBytes`)",
             value = HttpLimits.MAX_SCAN_BYTES,
             unit = "bytes",
             error = "HTTP 400")
@@ -283,7 +283,7 @@ class HttpLimitsTest {
             error = "The page ends early, with a `cursor`")
     @Limit(
             kind = RESPONSE,
-            of = "Batch or record that HTTP shows",
+            of = "Batch or record returned over HTTP",
             value = HttpLimits.MAX_RECORD_BYTES,
             unit = "bytes",
             error = "`truncated` in a page, HTTP 413 for one record")
@@ -481,7 +481,7 @@ class HttpLimitsTest {
         return reply;
     }
 
-    /** The same for a request that stays in flight. */
+    /** Retries in the same way for a request that stays in flight. */
     private Socket admitted(String request) throws IOException {
         while (true) {
             Socket socket = send(request);

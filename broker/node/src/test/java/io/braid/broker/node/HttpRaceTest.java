@@ -16,20 +16,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writers at three nodes want each next place of an order for themselves, and the node that leads it is killed. */
+/**
+ * Writers on three nodes compete for each next offset of a partition with conditional writes, while its leader is
+ * killed.
+ */
 @Timeout(300)
 @Tag("cluster")
 class HttpRaceTest {
     private static final int PLACES = 60;
 
-    /** What writers were told: who has a place, by offset. */
+    /** The writer whose write was acknowledged, by offset. */
     private final Map<Integer, String> winners = new ConcurrentHashMap<>();
 
     @TempDir
     Path data;
 
     @Test
-    void eachPlaceHasOneWinnerWhoIsToldSoOrGotNoAnswer() throws Exception {
+    void eachOffsetHasOneWinnerThatGetsAnAcknowledgmentOrNoResponse() throws Exception {
         try (TestCluster<NodeProcess> cluster =
                 TestCluster.processes(data, 3, "admin.listener", "127.0.0.1:{gateway}", "min.insync.replicas", "2")) {
             cluster.createTopic("order", 1, Map.of());
@@ -39,7 +42,7 @@ class HttpRaceTest {
             for (int id = 1; id <= 3; id++) {
                 String name = "writer-" + id;
                 HttpCalls first = new HttpCalls(cluster.gateway(id));
-                HttpCalls second = new HttpCalls(cluster.gateway(leader % 3 + 1)); // which stays
+                HttpCalls second = new HttpCalls(cluster.gateway(leader % 3 + 1)); // this node is not killed
                 writers.add(CompletableFuture.runAsync(() -> write(name, first, second)));
             }
             while (winners.size() < PLACES / 3) {
@@ -63,11 +66,11 @@ class HttpRaceTest {
                         .isEqualTo(event);
             }
             assertThat(events).doesNotHaveDuplicates();
-            assertThat(winners.size()).as("told, but for a few").isGreaterThan(PLACES / 2);
+            assertThat(winners.size()).as("acknowledged writes").isGreaterThan(PLACES / 2);
         }
     }
 
-    /** Writes one event after the other, each where the writer believes that the order ends. */
+    /** Writes events one at a time, each conditional on the end offset that the writer last saw. */
     private void write(String name, HttpCalls first, HttpCalls second) {
         HttpCalls node = first;
         int end = 0;
@@ -85,7 +88,7 @@ class HttpRaceTest {
                     end = reply.json().at("/error/end").asInt();
                 }
             } catch (IOException e) {
-                node = second; // the node is gone; whether it has written the event shows in the end
+                node = second; // the node is down; the final check shows whether it wrote the event
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node is killed again and again under an idempotent producer: every acknowledged record must be there exactly once, at the
- * offset that was acknowledged, and in order. {@code -Dbraid.kill.rounds=30} for the long run.
+ * Repeatedly kills a node while an idempotent producer writes. Every acknowledged record must be stored exactly once,
+ * at the acknowledged offset and in order. Use {@code -Dbraid.kill.rounds=30} for a long run.
  */
 @Timeout(900)
 @Tag("long")
@@ -28,7 +28,7 @@ class KillTest {
     Path data;
 
     @Test
-    void everyAcknowledgedRecordIsThereExactlyOnceInOrderAfterKills() throws Exception {
+    void everyAcknowledgedRecordIsStoredExactlyOnceAndInOrderAfterKills() throws Exception {
         int port = ThreeNodes.freePort();
         String listener = "PLAINTEXT://127.0.0.1:" + port;
         Properties client = NumberedRecords.patientClient("127.0.0.1:" + port);

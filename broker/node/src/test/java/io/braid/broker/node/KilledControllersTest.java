@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Three processes, controller and broker each, of which two are killed one after the other. */
+/** Kills two of three node processes, one after the other. Each is both controller and broker. */
 @Timeout(180)
 @Tag("long")
 class KilledControllersTest {
@@ -30,7 +30,7 @@ class KilledControllersTest {
     Path directory;
 
     @Test
-    void shardsAreLedByOthersAndMetadataGoesOn() throws Exception {
+    void shardLeadershipMovesAndMetadataChangesContinue() throws Exception {
         Map<Integer, NodeProcess> nodes = new TreeMap<>();
         Map<Integer, Integer> ports = new TreeMap<>();
         try (ThreeNodes named = new ThreeNodes(directory)) {
@@ -55,20 +55,20 @@ class KilledControllersTest {
 
                 long began = System.nanoTime();
                 nodes.get(follower).kill();
-                ThreeNodes.await("it still leads", () -> leaders(admin).noneMatch(p -> leads(p, follower)));
-                LOG.info("killed broker leads nothing ms={}", (System.nanoTime() - began) / 1_000_000);
+                ThreeNodes.await("the killed broker leads no partition", () -> leaders(admin).noneMatch(p -> leads(p, follower)));
+                LOG.info("killed broker lost its leaderships ms={}", (System.nanoTime() - began) / 1_000_000);
                 nodes.put(follower, restarted(named, follower, ports));
-                ThreeNodes.await("it is not heard of", () -> observers(admin) == 3);
+                ThreeNodes.await("the restarted broker is an observer", () -> observers(admin) == 3);
 
                 began = System.nanoTime();
                 nodes.get(leader).kill();
                 admin.createTopics(List.of(new NewTopic("after", 1, (short) 1)))
                         .all()
                         .get();
-                LOG.info("metadata changed without its leader ms={}", (System.nanoTime() - began) / 1_000_000);
+                LOG.info("metadata changed after the active controller was killed ms={}", (System.nanoTime() - began) / 1_000_000);
                 assertThat(leader(admin)).isNotEqualTo(leader);
-                ThreeNodes.await("it still leads", () -> leaders(admin).noneMatch(p -> leads(p, leader)));
-                LOG.info("killed leader leads no shard ms={}", (System.nanoTime() - began) / 1_000_000);
+                ThreeNodes.await("the killed controller leads no partition", () -> leaders(admin).noneMatch(p -> leads(p, leader)));
+                LOG.info("killed controller lost its shard leaderships ms={}", (System.nanoTime() - began) / 1_000_000);
             }
         } finally {
             for (NodeProcess node : nodes.values()) {

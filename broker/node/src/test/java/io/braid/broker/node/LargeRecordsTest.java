@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Producers send records of 64 MiB at the same time to a node that has memory for few of them. */
+/** Producers concurrently send 64 MiB records to a node that has memory for only a few of them. */
 @Timeout(900)
 @Tag("long")
 class LargeRecordsTest {
@@ -48,7 +48,7 @@ class LargeRecordsTest {
             value = EntryBatch.MAX_BATCH_BYTES,
             unit = "bytes",
             error = "`MESSAGE_TOO_LARGE`")
-    void recordsOfManyMebibytesComeBackAfterAKill() throws Exception {
+    void veryLargeRecordsSurviveAKill() throws Exception {
         int port = ThreeNodes.freePort();
         client.put("bootstrap.servers", "127.0.0.1:" + port);
         client.put("request.timeout.ms", "120000");

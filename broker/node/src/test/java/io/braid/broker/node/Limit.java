@@ -15,21 +15,21 @@ import java.lang.annotation.Target;
 @Repeatable(Limit.Several.class)
 public @interface Limit {
 
-    /** What a limit applies to. */
+    /** The category of a limit. */
     enum Kind {
-        /** What a client sends. */
+        /** Data that a client sends. */
         INPUT,
-        /** What the node remembers or stores for clients. */
+        /** State that the node keeps for clients, in memory or on disk. */
         STATE,
-        /** What the node sends. */
+        /** Data that the node sends. */
         RESPONSE,
-        /** Capacity that users share, and one user's part of it. */
+        /** Capacity that users share, and one user's share of it. */
         SHARED
     }
 
     Kind kind();
 
-    /** What is limited, such as "Length of a user name". */
+    /** The limited quantity, such as "Length of a user name". */
     String of();
 
     /** The broker setting that holds the limit; the table shows its default. Empty for a fixed limit. */
@@ -38,10 +38,10 @@ public @interface Limit {
     /** A constant of the production code. It replaces the default of the setting in the table. */
     long value() default -1;
 
-    /** Follows the value, such as "bytes" or "% of the heap". Empty for the unit of the setting. */
+    /** The unit of the value, such as "bytes" or "% of the heap". If empty, the setting's unit applies. */
     String unit() default "";
 
-    /** What a client gets beyond the limit, such as "`INVALID_REQUEST`" or "HTTP 413". */
+    /** The result for a client that exceeds the limit, such as "`INVALID_REQUEST`" or "HTTP 413". */
     String error();
 
     /** Container for a test that exceeds several limits. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients want several times the direct memory of a node at the same time. None of them tries twice. */
+/** Concurrent requests need several times the node's direct memory. No client retries. */
 @Timeout(300)
 class LittleMemoryTest {
     private static final String TOPIC = "edge";
@@ -38,7 +38,10 @@ class LittleMemoryTest {
     private static final int SMALL_BYTES = 3500; // copied when it is fetched
     private static final int PIPELINED = 50;
 
-    /** Partitions: batches that are copied into buffers for each answer, and such that are sent out of the file. */
+    /**
+     * One partition has batches that are copied into buffers for each response, and the other has batches that are sent
+     * from the file.
+     */
     private static final int SMALL = 0;
 
     private static final int LARGE = 1;
@@ -47,7 +50,7 @@ class LittleMemoryTest {
     Path data;
 
     @Test
-    void everyRequestIsAnswered() throws Exception {
+    void everyRequestGetsAResponse() throws Exception {
         int port = ThreeNodes.freePort();
         Path log = data.resolve("log");
         ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
@@ -107,7 +110,7 @@ class LittleMemoryTest {
         }
     }
 
-    /** The topic is new: until its shards are led, producers are asked to come again. */
+    /** Waits until the new topic's shard has a leader. Until then, writes fail with a retriable error. */
     private static void awaitLeader(int port, int partition) throws IOException, InterruptedException {
         try (RawConnection connection = new RawConnection(port)) {
             while (errorOf(connection.call(ApiKeys.PRODUCE, PRODUCE_VERSION, produce(partition, 1))) != 0) {
@@ -157,7 +160,7 @@ class LittleMemoryTest {
         return request;
     }
 
-    /** Two fetches wait to be answered before the first answer is read. */
+    /** Sends two fetch requests before reading the first response. */
     private static void fetch(int port, int partition) throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             connection.send(ApiKeys.FETCH, FETCH_VERSION, fetch(partition));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Settings of a broker that kafka-clients change while it runs. */
+/** Tests broker settings that kafka-clients change at run time. */
 @Tag("cluster")
 @Timeout(120)
 class LiveSettingsTest {
@@ -36,7 +36,7 @@ class LiveSettingsTest {
         admin.incrementalAlterConfigs(Map.of(resource, change)).all().get();
     }
 
-    /** Whether the node closes a connection at once. */
+    /** Returns whether the node closes a new connection immediately. */
     private static boolean refuses(TestNode node) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             socket.setSoTimeout(200);
@@ -49,13 +49,13 @@ class LiveSettingsTest {
     }
 
     @Test
-    void connectionsAreLimitedWhileTheyGoOn() throws Exception {
+    void connectionLimitsChangeAtRunTime() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             assertThat(refuses(node)).isFalse();
 
             alter(admin, ALL_BROKERS, OpType.SET, "max.connections.per.ip.overrides", "localhost:1");
-            ThreeNodes.await("a refused connection", () -> refuses(node));
+            ThreeNodes.await("the node rejects a connection", () -> refuses(node));
 
             alter(admin, ALL_BROKERS, OpType.DELETE, "max.connections.per.ip.overrides", "");
             ThreeNodes.await("a connection", () -> !refuses(node));
@@ -63,7 +63,7 @@ class LiveSettingsTest {
     }
 
     @Test
-    void allResourcesThatAreListedAreDescribed() throws Exception {
+    void everyListedResourceCanBeDescribed() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             alter(

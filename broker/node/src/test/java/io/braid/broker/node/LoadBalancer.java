@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One address for several nodes. It knows nothing of what it carries: each connection goes to the next node that takes it. */
+/** A TCP load balancer that forwards each connection to the next node that accepts it. */
 final class LoadBalancer implements AutoCloseable {
     private final ServerSocket listener;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -21,7 +21,7 @@ final class LoadBalancer implements AutoCloseable {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
-    /** Takes connections from now on, for these addresses. */
+    /** Starts accepting connections and forwarding them to these addresses. */
     void serve(List<String> nodes) {
         start(() -> {
             for (int next = 0; !listener.isClosed(); next++) {
@@ -48,7 +48,7 @@ final class LoadBalancer implements AutoCloseable {
             }
             close(client);
         } catch (IOException e) {
-            // closed, or the client has gone
+            // The balancer was closed or the client disconnected.
         }
     }
 
@@ -63,7 +63,7 @@ final class LoadBalancer implements AutoCloseable {
             start(() -> carry(server, client));
             return true;
         } catch (IOException e) {
-            return false; // it is down
+            return false; // the node is down
         }
     }
 
@@ -71,7 +71,7 @@ final class LoadBalancer implements AutoCloseable {
         try {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException e) {
-            // the other one has to hear of it
+            // Closing both sockets notifies the other side.
         }
         close(from);
         close(to);
@@ -82,7 +82,7 @@ final class LoadBalancer implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // it is given up in any case
+            // The socket is discarded anyway.
         }
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with two log directories of which one fails. */
+/** Tests a node with two log directories, one of which fails. */
 @Tag("cluster")
 @Timeout(180)
 class LogDirectoriesOfNodeTest {
@@ -37,7 +37,7 @@ class LogDirectoriesOfNodeTest {
     Path dir;
 
     @Test
-    void directoryThatCannotBeOpenedTakesItsShardsOfflineAndNothingElse() throws Exception {
+    void directoryThatCannotBeOpenedTakesOnlyItsShardsOffline() throws Exception {
         Path one = dir.resolve("one");
         Path two = dir.resolve("two");
         Set<Integer> inTwo;
@@ -80,7 +80,7 @@ class LogDirectoriesOfNodeTest {
     }
 
     @Test
-    void leadersOfADirectoryThatFailsAreTakenOverByOthers() throws Exception {
+    void otherBrokersTakeOverTheShardsOfAFailedDirectory() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(
                 dir, 3, "log.dirs", "{data},{data}-two", "shards.per.pool", "6", "min.insync.replicas", "2")) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
@@ -103,7 +103,7 @@ class LogDirectoriesOfNodeTest {
                 records.check(client);
             }
             assertThat(cluster.describe(TOPIC).partitions())
-                    .as("the other directory's stay")
+                    .as("the replicas in the other directory stay in sync")
                     .anyMatch(p -> p.isr().size() == 3);
         }
     }
@@ -112,7 +112,7 @@ class LogDirectoriesOfNodeTest {
         return TestNode.start(one, "log.dirs", one + "," + two, "shards.per.pool", "4");
     }
 
-    /** False if the partition takes no writes. */
+    /** Returns false if the partition rejects the write. */
     private static boolean send(TestNode node, int partition) throws InterruptedException {
         try (KafkaProducer<byte[], byte[]> producer = node.producer(
                 "delivery.timeout.ms",

@@ -13,22 +13,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Does things to the files of a node that does not run, as power cuts and dying disks do. See docs/internals/on-disk-format.md. */
+/**
+ * Modifies the files of a stopped node to simulate power cuts and failing disks. See docs/internals/on-disk-format.md.
+ */
 final class LogFilesOnDisk {
     private static final int PAGE = 4096;
-    /** A segment that is being written: seconds since 1970 say which. */
+    /** The file name of an active segment, which encodes the segment number as seconds since 1970. */
     private static final Pattern ACTIVE = Pattern.compile("19700101-(\\d{2})(\\d{2})(\\d{2})S\\.cq4");
 
     private LogFilesOnDisk() {}
 
-    /** A file that takes, or took, appends, and up to where it is known to be forced. */
+    /** A file that is or was appended to, and the position up to which it is known to be fsynced. */
     private record Active(Path path, long forced) {}
 
     /**
-     * Cuts the power: of the pages that were written since the last force each may be there or not, and the mark of that force,
-     * which is not forced itself, may be gone.
+     * Simulates a power cut. Each page written since the last fsync may be lost, and so may the marker of that fsync,
+     * which is not itself fsynced.
      *
-     * @return bytes of entries that were forced, in all shards
+     * @return the bytes of fsynced entries in all shards
      */
     static long cutPower(Path data, Random random) throws IOException {
         long forced = 0;
@@ -61,9 +63,9 @@ final class LogFilesOnDisk {
     }
 
     /**
-     * Takes the newest bytes of what was forced from every shard's log, as a disk does that lied or dies.
+     * Removes the most recently fsynced bytes from every shard's log, like a disk that ignores fsync or fails.
      *
-     * @return how many shards lost some
+     * @return the number of shards that lost data
      */
     static int loseForced(Path data, int bytes) throws IOException {
         int damaged = 0;
@@ -99,7 +101,10 @@ final class LogFilesOnDisk {
         }
     }
 
-    /** All of a segment before the one with the mark, nothing of one behind it. */
+    /**
+     * Returns the fsynced bytes of a segment: all if it precedes the segment with the marker, and none if it follows
+     * it.
+     */
     private static long forced(Path path, long place) {
         Matcher name = ACTIVE.matcher(path.getFileName().toString());
         if (!name.matches()) {

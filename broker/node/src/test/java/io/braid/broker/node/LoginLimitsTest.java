@@ -114,7 +114,7 @@ class LoginLimitsTest {
             kind = INPUT,
             of = "Request before authentication, and any SASL message",
             setting = "sasl.server.max.receive.size",
-            error = "Connection closed; " + FAILED + " during re-authentication")
+            error = "The connection is closed; " + FAILED + " during re-authentication")
     void aLargeMessageIsRejected() throws IOException {
         String large = ADMIN + "x".repeat(RECEIVE_SIZE);
         assertThatThrownBy(() -> logIn("PLAIN", large)).isInstanceOf(IOException.class);
@@ -130,7 +130,7 @@ class LoginLimitsTest {
             of = "Time to authenticate (up to 20 times as long while other connections of the address make progress)",
             value = ServerConfig.FRAME_TIMEOUT_SECONDS,
             unit = "s",
-            error = "Connection closed")
+            error = "The connection is closed")
     void aClientThatDoesNotAuthenticateIsDisconnected() throws IOException {
         // The timeout has no setting, so this test uses a separate listener with a short one.
         ServerConfig config = ServerConfig.of("SASL_PLAINTEXT", "127.0.0.1", 0)
@@ -232,10 +232,10 @@ class LoginLimitsTest {
     @Test
     @Limit(
             kind = SHARED,
-            of = "Failed logins of one user from one address that are within their delay",
+            of = "Failed authentications of one user from one address whose response is being delayed",
             value = FailedLogins.MAX_DELAYED_FAILURES,
             unit = "logins",
-            error = "Connection closed; HTTP 429")
+            error = "The connection is closed; HTTP 429")
     void parallelGuessesAreLimited() throws Exception {
         // Malformed final messages of SCRAM fail without the cost of hashing.
         CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -259,10 +259,10 @@ class LoginLimitsTest {
     @Test
     @Limit(
             kind = SHARED,
-            of = "SASL messages and HTTP passwords that wait to be checked, from one address (twice as much per node)",
+            of = "Queued SASL messages and HTTP passwords from one address (twice as much per node)",
             value = LoginQueue.MAX_ADDRESS_BYTES,
             unit = "bytes",
-            error = "Connection closed; HTTP 503")
+            error = "The connection is closed; HTTP 503")
     void loginsThatWaitForKeysAreLimitedAndDoNotBlockPasswords() throws Exception {
         String large =
                 "n,,\1auth=Bearer " + stranger.make("braid", 10) + "\1x=" + "y".repeat(RECEIVE_SIZE - 10_000) + "\1\1";
@@ -291,10 +291,10 @@ class LoginLimitsTest {
     @Test
     @Limit(
             kind = SHARED,
-            of = "Shortest time between JWKS requests that tokens with unknown keys cause",
+            of = "Minimum interval between JWKS requests caused by tokens with unknown keys",
             value = RemoteSigningKeys.MIN_REFRESH_INTERVAL_MS,
             unit = "ms",
-            error = "The login waits for the next request")
+            error = "Authentication waits for the next JWKS request")
     void tokensWithUnknownKeysDoNotFloodTheKeyServer() throws Exception {
         long startNs = System.nanoTime();
         int before = keys.requests();

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real clients that log in to a node by each mechanism, and some that are turned away. */
+/** Tests successful and failed authentication with each mechanism, using real clients. */
 @Timeout(180)
 class LoginTest {
     private static final long SESSION_MS = 2_000;
@@ -83,7 +83,7 @@ class LoginTest {
     }
 
     @Test
-    void theFirstAdministratorMakesUsersWhoLogInByEachMechanismTheyHave() throws Exception {
+    void initialAdministratorCreatesUsersWhoAuthenticateWithEachOfTheirMechanisms() throws Exception {
         try (Admin admin = password("SCRAM-SHA-512", "admin", "first")) {
             admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
                             "alice", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret")))
@@ -97,7 +97,7 @@ class LoginTest {
             assertRefused(password(mechanism, "alice", "Secret"));
             assertRefused(password(mechanism, "nobody", "secret"));
         }
-        assertRefused(password("SCRAM-SHA-512", "alice", "secret")); // she has no password for it
+        assertRefused(password("SCRAM-SHA-512", "alice", "secret")); // alice has no password for this mechanism
         assertWorks(password("PLAIN", "carol", "of the file"));
         try (Admin admin = password("SCRAM-SHA-256", "admin", "first")) {
             admin.alterUserScramCredentials(
@@ -125,7 +125,7 @@ class LoginTest {
     }
 
     @Test
-    void aClientThatErrsInScramLearnsThatItsPasswordIsNotToBlame() throws Exception {
+    void scramProtocolErrorIsNotReportedAsAWrongPassword() throws Exception {
         try (RawConnection client = new RawConnection(node)) {
             client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-512"));
             SaslAuthenticateResponseData first = authenticate(client, "n,,n=admin,r=mine");
@@ -137,7 +137,7 @@ class LoginTest {
     }
 
     @Test
-    void theMechanismsAreNamedToWhoWantsAnother() throws Exception {
+    void unsupportedMechanismReturnsTheEnabledOnes() throws Exception {
         try (RawConnection client = new RawConnection(node)) {
             SaslHandshakeResponseData answer =
                     client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("GSSAPI"));
@@ -150,7 +150,7 @@ class LoginTest {
     }
 
     @Test
-    void clientsMayLogInByMessagesWithoutRequests() throws Exception {
+    void clientsMayAuthenticateWithBareSaslTokens() throws Exception {
         for (String password : List.of("of the file", "another")) {
             try (RawConnection client = new RawConnection(node)) {
                 SaslHandshakeResponseData chosen =
@@ -168,7 +168,7 @@ class LoginTest {
     }
 
     @Test
-    void aSessionThatHasEndedTakesNothingButALogin() throws Exception {
+    void expiredSessionAcceptsOnlyReauthentication() throws Exception {
         for (boolean again : new boolean[] {true, false}) {
             try (RawConnection client = new RawConnection(node)) {
                 assertThat(login(client)).isBetween(1L, SESSION_MS);
@@ -185,7 +185,7 @@ class LoginTest {
     }
 
     @Test
-    void aClientLogsInAgainBeforeItsSessionEnds() throws Exception {
+    void clientReauthenticatesBeforeItsSessionExpires() throws Exception {
         try (Admin admin = password("SCRAM-SHA-512", "admin", "first")) {
             long startNs = System.nanoTime();
             int asked = 0;
@@ -200,7 +200,7 @@ class LoginTest {
     }
 
     @Test
-    void signedTokensAreTakenWhileTheyAreValidAndMeantForThisCluster() throws Exception {
+    void signedTokensAreAcceptedOnlyIfUnexpiredAndIssuedForThisCluster() throws Exception {
         assertWorks(token(signer, "braid", 10));
         assertRefused(token(signer, "another", 10));
         assertRefused(token(new TestTokens(), "braid", 10));
@@ -208,7 +208,7 @@ class LoginTest {
     }
 
     @Test
-    void nothingButALoginIsTakenFromAStrangerAndOnlyInSmallFrames() throws Exception {
+    void unauthenticatedClientMaySendOnlySmallAuthenticationRequests() throws Exception {
         try (RawConnection client = new RawConnection(node)) {
             ApiVersionsResponseData known = client.call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
             assertThat(known.apiKeys().find(ApiKeys.SASL_AUTHENTICATE.id)).isNotNull();
@@ -227,7 +227,7 @@ class LoginTest {
         }
     }
 
-    /** As carol, by PLAIN; the length of her session. */
+    /** Authenticates as carol with PLAIN and returns the session lifetime. */
     private static long login(RawConnection client) throws IOException {
         SaslHandshakeResponseData chosen =
                 client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
@@ -302,7 +302,7 @@ class LoginTest {
         return client;
     }
 
-    /** Hands out the token of the JAAS configuration. Made by the client. */
+    /** Supplies the token from the JAAS configuration. Instantiated by the Kafka client. */
     public static final class GivenToken implements AuthenticateCallbackHandler {
         private String token;
 

@@ -21,14 +21,14 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that was used shows it: the metrics that dashboards and alerts ask for are fed. */
+/** Checks that client activity updates the metrics that dashboards and alerts query. */
 class MeasuredNodeTest {
 
     private static final int BYTES = 10_000;
     private static final TopicPartition PARTITION = new TopicPartition("measured", 0);
 
     @Test
-    void whatClientsDidIsInTheMetrics(@TempDir Path data) throws Exception {
+    void metricsReflectClientActivity(@TempDir Path data) throws Exception {
         try (TestNode node = TestNode.start(data)) {
             node.admin()
                     .createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
@@ -36,7 +36,7 @@ class MeasuredNodeTest {
                     .get();
             write(node);
             read(node);
-            System.gc(); // what only Micrometer refers to is gone now
+            System.gc(); // collects objects that only Micrometer references
 
             write(node);
             Map<String, Double> metrics = scrape(node);
@@ -75,7 +75,7 @@ class MeasuredNodeTest {
         }
     }
 
-    /** By family; of several series the last. */
+    /** Returns the metric values by family. If a family has several series, the last one is used. */
     private static Map<String, Double> scrape(TestNode node) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + node.node().adminAddress().getPort() + "/metrics");
         String text = HttpClient.newHttpClient()

@@ -96,7 +96,7 @@ class MetadataLimitsTest {
     @Test
     @Limit(
             kind = STATE,
-            of = "Topics, configs, users, quotas and ACLs. Tenants' topics and configs may use 90 % of it",
+            of = "Topics, configs, users, quotas and ACLs (tenants' topics and configs may use 90% of the limit)",
             setting = "metadata.max.heap.percent",
             error = "`POLICY_VIOLATION`")
     void metadataStopsGrowingAndCanStillBeDeleted() throws Exception {
@@ -124,7 +124,7 @@ class MetadataLimitsTest {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // it uses up what the others need
+    @Order(Integer.MAX_VALUE) // it exhausts the budget that the other tests need
     @Limit(
             kind = STATE,
             of = "Partitions with data on a broker",
@@ -200,9 +200,9 @@ class MetadataLimitsTest {
     @Test
     @Limit(
             kind = STATE,
-            of = "Sequence numbers of producers, per pool of shards",
+            of = "Producer sequence numbers, per shard pool",
             setting = "producer.state.max.heap.percent",
-            error = "none: the broker forgets the most idle producers")
+            error = "No error; the broker evicts the producers that have been idle longest")
     void idleProducersAreForgotten() throws Exception {
         int partitions = 1_000;
         int producers = 70; // 1 % of the heap holds 63,913 rows
@@ -229,9 +229,9 @@ class MetadataLimitsTest {
     @Test
     @Limit(
             kind = STATE,
-            of = "All state together: metadata, partitions, producers, coordinators and fetch sessions",
+            of = "Total state: metadata, partitions, producers, coordinators and fetch sessions",
             setting = "state.max.heap.percent",
-            error = "the error of the kind of state that would grow")
+            error = "The error for the kind of state that would grow")
     void oneKindOfStateShrinksTheLimitOfAnother(@TempDir Path other) throws Exception {
         int second = ThreeNodes.freePort();
         try (NodeProcess small = NodeProcess.startWithHeap(

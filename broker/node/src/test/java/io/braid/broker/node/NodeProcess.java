@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A node in a process of its own, to be killed. */
+/** A node in a separate process, which a test can kill. */
 final class NodeProcess implements AutoCloseable {
     private static final ClassArchive CLASSES = new ClassArchive();
 
@@ -28,17 +28,17 @@ final class NodeProcess implements AutoCloseable {
         this.readyLine = readyLine;
     }
 
-    /** Starts it with this JVM's class path and waits until it serves. */
+    /** Starts a node with this JVM's class path and waits until it is ready. */
     static NodeProcess start(Path data, String... settings) throws IOException {
         return startWithHeap("512m", data, settings);
     }
 
-    /** As above, with so much heap, and as much direct memory. */
+    /** Starts a node with the given heap size and the same amount of direct memory. */
     static NodeProcess startWithHeap(String heap, Path data, String... settings) throws IOException {
         return start(List.of("-Xmx" + heap), ProcessBuilder.Redirect.INHERIT, data, settings);
     }
 
-    /** As above, with options for the JVM, and its log where it is wanted. */
+    /** Starts a node with the given JVM options and log destination. */
     static NodeProcess start(List<String> options, ProcessBuilder.Redirect log, Path data, String... settings)
             throws IOException {
         List<String> jvm = new ArrayList<>();
@@ -62,7 +62,7 @@ final class NodeProcess implements AutoCloseable {
                 return new NodeProcess(process, (System.nanoTime() - started) / 1_000_000, line);
             }
         }
-        throw new IOException("the node ended before it was ready");
+        throw new IOException("the node exited before it was ready");
     }
 
     /** Milliseconds from the start of the process to its ready line. */
@@ -80,18 +80,18 @@ final class NodeProcess implements AutoCloseable {
         return readyLine.replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
-    /** kill -9; returns when the process is gone. */
+    /** Sends SIGKILL and waits until the process has exited. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
-    /** SIGSTOP: it answers nobody, and its connections stay. */
+    /** Sends SIGSTOP. The node stops responding, but its connections stay open. */
     void pause() throws IOException, InterruptedException {
         paused = true;
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     void resume() throws IOException, InterruptedException {
         signal("CONT");
         paused = false;
@@ -114,7 +114,7 @@ final class NodeProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** SIGTERM; returns when the process is gone. */
+    /** Sends SIGTERM and waits until the process has exited. */
     @Override
     public void close() {
         process.destroy();
@@ -125,7 +125,7 @@ final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** The child: settings as key=value. */
+    /** Runs the node in the child process. Each argument is a setting in the form key=value. */
     public static void main(String[] args) throws Exception {
         long started = System.currentTimeMillis();
         Map<String, String> texts = new TreeMap<>();

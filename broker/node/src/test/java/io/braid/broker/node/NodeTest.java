@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A whole node with kafka-clients over real sockets. */
+/** Tests a complete node with kafka-clients over real sockets. */
 @Timeout(180)
 class NodeTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
@@ -61,7 +61,7 @@ class NodeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"replicated", "group"})
-    void recordsComeBackInOrderBeforeAndAfterARestart(String flush) throws Exception {
+    void recordsAreReadInOrderBeforeAndAfterARestart(String flush) throws Exception {
         try (TestNode node = TestNode.start(data, "flush", flush)) {
             create(node, "t", 4);
             assertThat(send(node, "t", 4, 0, 1000))
@@ -98,7 +98,7 @@ class NodeTest {
     }
 
     @Test
-    void deletedTopicsDataIsGoneWhenItsNameIsCreatedAgain() throws Exception {
+    void recreatedTopicHasNoDataOfTheDeletedOne() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             create(node, "t", 1);
@@ -115,7 +115,7 @@ class NodeTest {
     }
 
     @Test
-    void deletedRecordsStayDeletedOverARestart() throws Exception {
+    void deletedRecordsStayDeletedAcrossARestart() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             create(node, "t", 1);
@@ -142,13 +142,13 @@ class NodeTest {
             assertThat(consumer.poll(Duration.ofMillis(200))).isEmpty();
             for (int i = 0; i < 20; i++) {
                 producer.send(record("t", 0, i)).get();
-                // Sooner than the fetch would end by itself.
+                // The record must arrive before the fetch times out.
                 List<ConsumerRecord<byte[], byte[]>> got = new ArrayList<>();
                 consumer.poll(Duration.ofSeconds(15)).forEach(got::add);
                 assertThat(got).hasSize(1);
                 assertThat(got.get(0).offset()).isEqualTo(i);
             }
-            send(node, "t", 1, 20, 1); // ends the fetch under way, for which the consumer's close would wait
+            send(node, "t", 1, 20, 1); // completes the fetch in flight, which would delay closing the consumer
         }
     }
 
@@ -165,7 +165,7 @@ class NodeTest {
     }
 
     @Test
-    void topicOfAMillionPartitionsCostsNoFiles() throws Exception {
+    void topicWithAMillionPartitionsCreatesNoFiles() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             create(node, "warm", 1);
@@ -182,7 +182,7 @@ class NodeTest {
     }
 
     @Test
-    void secondProcessOnTheSameDataOrPortIsRefusedInOneLine() throws Exception {
+    void secondNodeOnTheSameDirectoryOrPortFailsWithOneLine() throws Exception {
         try (TestNode node = TestNode.start(data)) {
             assertThatThrownBy(() -> TestNode.start(data))
                     .isInstanceOf(NodeStartException.class)
@@ -201,7 +201,7 @@ class NodeTest {
     }
 
     @Test
-    void portOfClientsIsTakenAtOnceAndOpenOnlyWhenTheNodeAnswers() throws Exception {
+    void clientPortIsReservedImmediatelyAndOpensOnlyWhenTheNodeIsReady() throws Exception {
         int clients;
         // Not freePort(): a port in TIME_WAIT cannot be reserved exclusively.
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -226,7 +226,7 @@ class NodeTest {
             assertThat(start.isAlive()).isTrue();
             Thread.sleep(20);
         }
-        // It waits for a controller that is not there.
+        // The node waits for a controller that does not exist.
         assertThat(isOpen(clients)).isFalse();
         assertThatThrownBy(() -> new ServerSocket(clients, 1, InetAddress.getLoopbackAddress()))
                 .isInstanceOf(BindException.class);
@@ -243,10 +243,10 @@ class NodeTest {
     }
 
     @Test
-    void aStartThatIsInterruptedLeavesAMarkOfACleanStop() throws Exception {
+    void interruptedStartLeavesACleanShutdownMarker() throws Exception {
         try (ServerSocket second = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ServerSocket third = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            // Controllers that do not answer: it waits for them.
+            // The node waits for these controllers, which never respond.
             String voters = "1@127.0.0.1:%d:%d,2@127.0.0.1:%d:%d,3@127.0.0.1:%d:%d"
                     .formatted(
                             freePort(),
@@ -288,7 +288,7 @@ class NodeTest {
     }
 
     @Test
-    void dataOfAnotherNodeIsRefused() throws Exception {
+    void dataOfAnotherNodeIsRejected() throws Exception {
         TestNode.start(data).close();
 
         assertThatThrownBy(() -> BraidNode.start(NodeConfig.parse(TestNode.config(data, "node.id", "7"))))
@@ -298,7 +298,10 @@ class NodeTest {
 
     // ---- helpers
 
-    /** But those that come and go by themselves after a start: of the metadata log, and of the append that is rehearsed. */
+    /**
+     * Lists the node's files, except those that appear and disappear after a start: the files of the metadata log and
+     * the warm-up append.
+     */
     private Set<Path> files() throws Exception {
         List<Path> others = List.of(data.resolve("metadata"), data.resolve("rehearsal"));
         try (Stream<Path> all = Files.find(
@@ -368,7 +371,7 @@ class NodeTest {
         return all;
     }
 
-    /** Values by partition, each with its offset, once {@code count} of them have come. */
+    /** Reads {@code count} records and returns their offsets and values by partition. */
     private static List<List<String>> read(TestNode node, String topic, int partitions, int count) {
         List<List<String>> all = new ArrayList<>();
         List<TopicPartition> assigned = new ArrayList<>();

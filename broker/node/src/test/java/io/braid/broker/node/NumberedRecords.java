@@ -22,11 +22,11 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * An idempotent producer that sends numbered records round robin until it is stopped, and the check that every acknowledged one
- * is there exactly once, at the offset that was acknowledged, and in order.
+ * An idempotent producer that sends numbered records round-robin until it is stopped. Checks that every acknowledged
+ * record is stored exactly once, at the acknowledged offset and in order.
  */
 public final class NumberedRecords implements AutoCloseable {
-    /** A record that was acknowledged: its number, where it went, and when. */
+    /** An acknowledged record, with its position and the time of the acknowledgment. */
     record Acked(long number, int partition, long offset, long atNs) {}
 
     private final String topic;
@@ -41,7 +41,7 @@ public final class NumberedRecords implements AutoCloseable {
     private final int valueBytes;
     private volatile long sent;
 
-    /** @param pauseMs between rounds over the partitions, 0 to go as fast as it goes */
+    /** @param pauseMs the pause between rounds over the partitions, or 0 for none */
     public NumberedRecords(Properties client, String topic, int partitions, long pauseMs) {
         this(client, topic, partitions, pauseMs, 100);
     }
@@ -58,7 +58,7 @@ public final class NumberedRecords implements AutoCloseable {
         sender.start();
     }
 
-    /** Settings that survive any of the failures that tests make. */
+    /** Returns client settings that tolerate every failure that the tests inject. */
     public static Properties patientClient(String bootstrap) {
         Properties client = new Properties();
         client.put("bootstrap.servers", bootstrap);
@@ -112,7 +112,7 @@ public final class NumberedRecords implements AutoCloseable {
         return acks.get();
     }
 
-    /** Batches' records that the producer had to send again after an error. */
+    /** Returns the number of records that the producer retried after an error. */
     long retries() {
         return producer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals("record-retry-total")
@@ -128,7 +128,10 @@ public final class NumberedRecords implements AutoCloseable {
         }
     }
 
-    /** Waits until every partition has had a record acknowledged that was not sent before this call; when the last one was. */
+    /**
+     * Waits until every partition has acknowledged a record sent after this call. Returns the time at which the last
+     * partition did so.
+     */
     long awaitEveryPartition() throws InterruptedException {
         long fromNumber = sent;
         long fromNs = System.nanoTime();
@@ -153,7 +156,7 @@ public final class NumberedRecords implements AutoCloseable {
         }
     }
 
-    /** Sends no more, and waits for what is on its way. */
+    /** Stops sending and waits for the records in flight. */
     public void finish() throws InterruptedException {
         stop.set(true);
         sender.join();
@@ -162,7 +165,7 @@ public final class NumberedRecords implements AutoCloseable {
         assertThat(acked).hasSize((int) sent);
     }
 
-    /** What has been acknowledged by now. */
+    /** Returns the records acknowledged so far. */
     List<Acked> acked() {
         return List.copyOf(acked);
     }
@@ -171,7 +174,7 @@ public final class NumberedRecords implements AutoCloseable {
         return sent;
     }
 
-    /** Reads the topic. */
+    /** Reads the topic and compares it with the acknowledged records. */
     public void check(Properties client) {
         long[][] numbers = new long[partitions][];
         List<TopicPartition> all = new ArrayList<>();
@@ -195,7 +198,7 @@ public final class NumberedRecords implements AutoCloseable {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofSeconds(1))) {
                     long number = ByteBuffer.wrap(r.value()).getLong();
                     assertThat(seen.get((int) number))
-                            .as("record %d twice", number)
+                            .as("record %d is duplicated", number)
                             .isFalse();
                     seen.set((int) number);
                     numbers[r.partition()][(int) r.offset()] = number;

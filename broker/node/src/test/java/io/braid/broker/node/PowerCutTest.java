@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A whole node whose power is cut under load: its process is killed, and then pages that it had not forced are taken from its
- * logs at random. {@code -Dbraid.power.cuts=30} for more of them, {@code -Dbraid.power.seed=N} for others.
+ * Simulates a power cut on a node under load: kills its process, then removes random pages that were not fsynced from
+ * its logs. Use {@code -Dbraid.power.cuts=30} for more cuts and {@code -Dbraid.power.seed=N} for different ones.
  */
 @Timeout(300)
 @Tag("long")
@@ -40,7 +40,7 @@ class PowerCutTest {
     private final Random random = new Random(SEED);
 
     @Test
-    void nothingAcknowledgedIsLostWhereAcknowledgementsWaitForTheDisk() throws Exception {
+    void noAcknowledgedRecordIsLostIfAcknowledgmentsWaitForFsync() throws Exception {
         String[] settings = {"flush", "group", "listeners", "PLAINTEXT://127.0.0.1:" + ThreeNodes.freePort()};
         String bootstrap = settings[3].replace("PLAINTEXT://", "");
         NodeProcess node = NodeProcess.start(data, settings);
@@ -65,7 +65,7 @@ class PowerCutTest {
     }
 
     @Test
-    void onlyTheUnsyncedTailIsLostWhereTheyDoNot() throws Exception {
+    void onlyTheUnsyncedTailIsLostIfAcknowledgmentsDoNotWaitForFsync() throws Exception {
         for (int cut = 0; cut < (CUTS + 1) / 2; cut++) {
             cutInPageCacheMode(data.resolve("cut-" + cut));
         }
@@ -81,7 +81,7 @@ class PowerCutTest {
         List<NumberedRecords.Acked> acked;
         try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 0, valueBytes)) {
             records.start();
-            records.awaitAcks(14_000); // 28 MB: the background force, every 16 MiB, has some of it
+            records.awaitAcks(14_000); // 28 MB, so the background fsync, which runs every 16 MiB, covers part of it
             node.kill();
             acked = records.acked();
         }
@@ -91,7 +91,7 @@ class PowerCutTest {
         try {
             List<List<Long>> survived = read(client);
             long count = survived.stream().mapToLong(List::size).sum();
-            assertThat(count).as("what was forced is there").isGreaterThan(forced / valueBytes / 2);
+            assertThat(count).as("fsynced records survive").isGreaterThan(forced / valueBytes / 2);
             for (List<Long> numbers : survived) {
                 assertThat(numbers).isSorted().doesNotHaveDuplicates();
             }
@@ -106,7 +106,7 @@ class PowerCutTest {
         }
     }
 
-    /** The numbers of each partition, by offset, with no offset left out. */
+    /** Returns the record numbers of each partition in offset order. Fails if an offset is missing. */
     private static List<List<Long>> read(Properties client) {
         List<List<Long>> numbers = new ArrayList<>();
         List<TopicPartition> all = new ArrayList<>();
@@ -123,7 +123,7 @@ class PowerCutTest {
             while (left > 0) {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofSeconds(1))) {
                     List<Long> of = numbers.get(r.partition());
-                    assertThat(r.offset()).as("no hole in %d", r.partition()).isEqualTo(of.size());
+                    assertThat(r.offset()).as("no offset gap in partition %d", r.partition()).isEqualTo(of.size());
                     of.add(ByteBuffer.wrap(r.value()).getLong());
                     left--;
                 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three whole nodes over sockets, one quorum. */
+/** Tests a quorum of three complete nodes over real sockets. */
 @Timeout(180)
 @Tag("long")
 class QuorumOfNodesTest {
@@ -29,20 +29,20 @@ class QuorumOfNodesTest {
     Path directory;
 
     @Test
-    void metadataGoesOnWithoutTheLeadingController() throws Exception {
+    void metadataChangesContinueAfterTheActiveControllerStops() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(directory).startAll();
                 Admin admin = nodes.admin()) {
             admin.createTopics(List.of(new NewTopic("before", 60, (short) 3)))
                     .all()
                     .get();
-            ThreeNodes.await("not all heard of", () -> quorum(admin).observers().size() == 3);
+            ThreeNodes.await("all brokers are observers", () -> quorum(admin).observers().size() == 3);
             QuorumInfo quorum = quorum(admin);
             assertThat(quorum.voters()).hasSize(3).allMatch(v -> v.logEndOffset() > 0);
             assertThat(quorum.highWatermark()).isPositive();
 
             int gone = quorum.leaderId();
             nodes.stop(gone);
-            ThreeNodes.await("no other leader", () -> quorum(admin).leaderId() != gone);
+            ThreeNodes.await("another controller is elected", () -> quorum(admin).leaderId() != gone);
             admin.createTopics(List.of(new NewTopic("after", 4, (short) 2)))
                     .all()
                     .get();
@@ -50,12 +50,12 @@ class QuorumOfNodesTest {
             assertThat(before.partitions())
                     .allMatch(p -> p.leader().id() != gone && p.isr().size() == 2);
             nodes.start(gone);
-            ThreeNodes.await("it does not serve", () -> brokers(admin).equals(Set.of(1, 2, 3)));
+            ThreeNodes.await("the restarted broker is listed", () -> brokers(admin).equals(Set.of(1, 2, 3)));
         }
     }
 
     @Test
-    void brokersOfAnotherClusterAndDuplicatesAreRefused() throws Exception {
+    void brokersOfAnotherClusterAndDuplicateIdsAreRejected() throws Exception {
         Path data = directory.resolve("foreign");
         try (TestNode foreign = TestNode.start(data, "node.id", "7")) {
             assertThat(foreign.port()).isPositive();

@@ -123,7 +123,7 @@ class QuotaLimitsTest {
             kind = Limit.Kind.SHARED,
             of = "Client connections",
             setting = "max.connections",
-            error = "connection closed")
+            error = "The connection is closed")
     void connectionsOfTheNode() throws Exception {
         while (!keep(new RawConnection(node.port())).isClosedByPeer()) {
             assertThat(connections).hasSizeLessThanOrEqualTo(MAX_CONNECTIONS);
@@ -135,7 +135,7 @@ class QuotaLimitsTest {
             kind = Limit.Kind.SHARED,
             of = "Client connections from one address",
             setting = "max.connections.per.ip",
-            error = "connection closed")
+            error = "The connection is closed")
     void connectionsFromOneAddress() throws Exception {
         for (int i = 0; i < MAX_PER_IP; i++) {
             await(() -> !keep(new RawConnection(node.port(), "127.0.0.2")).isClosedByPeer());
@@ -153,7 +153,7 @@ class QuotaLimitsTest {
             setting = "max.connections.per.user",
             value = ConnectionQuota.DEFAULT_USER_PERCENT,
             unit = "% of `max.connections`",
-            error = "connection closed during authentication")
+            error = "The connection is closed during authentication")
     void connectionsOfOneUser() throws Exception {
         for (int i = 0; i < MAX_CONNECTIONS * ConnectionQuota.DEFAULT_USER_PERCENT / 100; i++) {
             connect("a");
@@ -209,13 +209,13 @@ class QuotaLimitsTest {
             of = "Requests that wait for a quota",
             value = HeldBytes.PERCENT,
             unit = "% of the memory for requests",
-            error = "connection closed")
+            error = "The connection is closed")
     @Limit(
             kind = Limit.Kind.SHARED,
             of = "Requests of one authenticated user that wait for a quota",
             value = HeldBytes.USER_PERCENT,
             unit = "% of the memory for requests",
-            error = "connection closed")
+            error = "The connection is closed")
     void requestsThatWaitForAQuota() throws Exception {
         List<String> users = List.of("a", "b", "c");
         for (String user : users) {
@@ -252,7 +252,7 @@ class QuotaLimitsTest {
             kind = Limit.Kind.STATE,
             of = "Users, client ids and addresses whose quota use is tracked separately",
             value = TokenBuckets.MAX_BUCKETS,
-            error = "none; further client ids of a user share one quota")
+            error = "No error; a user's further client ids share one quota")
     void clientIdsWithAQuota() throws Exception {
         Map<String, String> eachClient = new HashMap<>(Collections.singletonMap("client-id", null));
         eachClient.put("user", "d");

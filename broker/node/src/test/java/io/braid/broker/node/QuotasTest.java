@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Quotas as Kafka's clients set and feel them. */
+/** Tests quotas with Kafka's clients. */
 @Timeout(180)
 class QuotasTest {
     @TempDir
     Path data;
 
     @Test
-    void whoWritesReadsOrCreatesTooMuchHasToWaitAndOthersNot() throws Exception {
+    void onlyClientsThatExceedAProduceFetchOrCreationQuotaAreThrottled() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> limited = node.producer("client.id", "limited", "linger.ms", "0");
@@ -52,7 +52,7 @@ class QuotasTest {
             long begunNs = System.nanoTime();
             send(limited, 30);
             assertThat(Duration.ofNanos(System.nanoTime() - begunNs))
-                    .as("300,000 bytes, of which 100,000 are saved up")
+                    .as("300,000 bytes, of which the burst allowance covers 100,000")
                     .isGreaterThan(Duration.ofMillis(1_500));
             assertThat(maximum(limited.metrics(), "produce-throttle-time-max")).isPositive();
             send(free, 100);
@@ -74,7 +74,7 @@ class QuotasTest {
     }
 
     @Test
-    void whatAllClientsWriteToAPrefixIsLimitedTogether() throws Exception {
+    void prefixQuotaLimitsTheCombinedWritesOfAllClients() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> one = node.producer("linger.ms", "0");
@@ -95,7 +95,7 @@ class QuotasTest {
     }
 
     @Test
-    void partitionsOverTheRateAreRefusedWithTheTimeToWait() throws Exception {
+    void partitionsAboveTheMutationRateAreRejectedWithAThrottleTime() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 Admin other = node.admin()) {
@@ -150,7 +150,7 @@ class QuotasTest {
     }
 
     @Test
-    void anAddressMayOpenSoManyConnectionsASecond() throws Exception {
+    void connectionRateOfAnAddressIsLimited() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             admin.listTopics().names().get();
@@ -187,7 +187,7 @@ class QuotasTest {
                 .orElse(Map.of());
     }
 
-    /** Records of 10,000 bytes that cannot be packed, a batch each. */
+    /** Sends incompressible records of 10,000 bytes, one per batch. */
     private static void send(KafkaProducer<byte[], byte[]> producer, int count) throws Exception {
         byte[] value = new byte[10_000];
         Arrays.fill(value, (byte) 7);

@@ -14,7 +14,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/** A connection that sends requests as they are, for what real clients do not ask or do not show. */
+/**
+ * A connection that sends requests unmodified, for requests that real clients do not send and responses that they do
+ * not expose.
+ */
 final class RawConnection implements AutoCloseable {
     private final Socket socket;
 
@@ -27,7 +30,7 @@ final class RawConnection implements AutoCloseable {
         socket.setSoTimeout(60_000);
     }
 
-    /** Comes from another address of the loopback interface, such as 127.0.0.2. */
+    /** Connects from another loopback address, such as 127.0.0.2. */
     RawConnection(TestNode node, String from) throws IOException {
         this(node.port(), from);
     }
@@ -63,7 +66,7 @@ final class RawConnection implements AutoCloseable {
         out.flush();
     }
 
-    /** The next answer, which must be to a request of this kind. */
+    /** Reads the next response, which must be for this API and version. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     <R extends ApiMessage> R receive(ApiKeys api, int version) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -76,7 +79,7 @@ final class RawConnection implements AutoCloseable {
         return (R) response;
     }
 
-    /** Sends a message of a login without a request around it; the answer comes in the same way. */
+    /** Sends a bare SASL token, without a request header, and returns the node's token. */
     byte[] login(byte[] message) throws IOException {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         out.write(ByteBuffer.allocate(4 + message.length)
@@ -89,7 +92,7 @@ final class RawConnection implements AutoCloseable {
         return answer;
     }
 
-    /** Whether the other side ends the connection before anything is sent; asks something to find out. */
+    /** Sends an ApiVersions request and returns whether the node closes the connection instead of responding. */
     boolean isClosedByPeer() {
         try {
             call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());

@@ -36,11 +36,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node answers to fetches, and to requests about offsets, in cases that real clients seldom come to. */
+/** Tests edge cases of fetch and offset requests that real clients rarely reach. */
 @Timeout(180)
 class ReadingTest {
     private static final int BY_NAME = 12;
-    /** Longer than any test may take: whoever waits for it fails. */
+    /** Longer than the test timeout, so a test fails if a fetch waits this long. */
     private static final int FOR_EVER_MS = 250_000;
 
     @TempDir
@@ -65,7 +65,7 @@ class ReadingTest {
     }
 
     @Test
-    void fetchWaitsForNoMoreBytesThanItsAnswerCanHold() throws Exception {
+    void fetchWaitsForNoMoreBytesThanItsResponseCanHold() throws Exception {
         create("small", 1000);
         FetchRequestData request = new FetchRequestData()
                 .setMaxWaitMs(FOR_EVER_MS)
@@ -78,7 +78,7 @@ class ReadingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 1500})
-    void fetchDoesNotWaitWhereThePartitionHasMoreThanItMayGive(int partitionMaxBytes) throws Exception {
+    void fetchDoesNotWaitIfThePartitionHasMoreThanItsLimit(int partitionMaxBytes) throws Exception {
         String topic = "much" + partitionMaxBytes;
         create(topic, 1000, 1000);
         FetchRequestData request =
@@ -90,7 +90,7 @@ class ReadingTest {
     }
 
     @Test
-    void fetchOutOfRangeNamesNoOffsets() throws Exception {
+    void outOfRangeFetchReturnsNoOffsets() throws Exception {
         create("short", 10);
 
         PartitionData answer = fetch(new FetchRequestData(), "short", partition(5));
@@ -99,9 +99,9 @@ class ReadingTest {
         assertThat(List.of(answer.highWatermark(), answer.logStartOffset())).containsOnly(-1L);
     }
 
-    /** It goes on from offsets whose records are gone, but not from one that there never was. */
+    /** A view continues from an offset whose record was deleted, but not from an offset that never existed. */
     @Test
-    void fetchFromAViewHasToNameAnOffset() throws Exception {
+    void fetchFromAViewRequiresAValidOffset() throws Exception {
         create("seen.1", 10);
         admin.createTopics(List.of(
                         new NewTopic("seen", Optional.empty(), Optional.empty()).configs(Map.of("view.of", "seen."))))
@@ -118,7 +118,7 @@ class ReadingTest {
 
     @ParameterizedTest
     @CsvSource({"0, OFFSET_OUT_OF_RANGE, -1", "1, NONE, 2", "2, NONE, -1"})
-    void fetchBehindTheEndOfItsLastEpochIsToldThatEnd(int epochFromNow, Errors error, long divergesAt)
+    void fetchPastTheEndOfItsLastEpochReturnsTheDivergingOffset(int epochFromNow, Errors error, long divergesAt)
             throws Exception {
         String topic = "epochs" + epochFromNow;
         create(topic, 10, 10);
@@ -166,7 +166,7 @@ class ReadingTest {
 
     @ParameterizedTest
     @CsvSource({"-1, 2", "-2, 0", "-4, 0", "-5, -1", "-6, -1"})
-    void withoutTieredStorageAllIsLocalAndNothingWaitsToBeUploaded(long asked, long offset) throws Exception {
+    void withoutTieredStorageAllOffsetsAreLocalAndNoUploadIsPending(long asked, long offset) throws Exception {
         String topic = "local" + -asked;
         create(topic, 10, 10);
 
@@ -198,7 +198,7 @@ class ReadingTest {
     }
 
     @Test
-    void recordsGoOnlyWhereTheCleanupPolicyDeletes() throws Exception {
+    void recordsCanBeDeletedOnlyIfTheCleanupPolicyIncludesDelete() throws Exception {
         for (String policy : List.of("compact", "compact,delete", "delete")) {
             NewTopic topic = new NewTopic("policy-" + policy.replace(',', '-'), 1, (short) 1);
             admin.createTopics(List.of(topic.configs(Map.of("cleanup.policy", policy))))
@@ -223,7 +223,7 @@ class ReadingTest {
                 .lowWatermark();
     }
 
-    /** A topic of one partition with a batch of each size. */
+    /** Creates a topic with one partition and writes a batch of each size. */
     private static void create(String topic, int... recordBytes) throws Exception {
         admin.createTopics(List.of(new NewTopic(topic, Optional.of(1), Optional.empty())))
                 .all()

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Data directories that nodes of earlier releases left. The archives are never made anew: a test that they break shows that an upgrade would. */
+/**
+ * Data directories written by earlier releases. Never regenerate the archives: a test that fails on them shows that an
+ * upgrade would fail.
+ */
 public final class ReleasedData {
     private ReleasedData() {}
 

@@ -19,15 +19,15 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
-/** What the logs of a stopped node hold, to be compared with another's. */
+/** Reads the logs of a stopped node for comparison with those of another node. */
 public final class ReplicaContents {
     private static final int READ_BYTES = 1 << 20;
 
     private ReplicaContents() {}
 
     /**
-     * The shards of a node that have entries, by topic id and number of a partition. Not the starts of epochs, which go on while
-     * nodes stop one after the other.
+     * Returns the contents of a node's non-empty shards, keyed by topic id and partition number. Omits the epoch start
+     * entries, because leaders keep changing while the nodes stop one after the other.
      */
     public static Map<Integer, Map<String, Batches>> read(Path data) throws Exception {
         Map<Integer, Map<String, Batches>> shards = new TreeMap<>();
@@ -44,20 +44,20 @@ public final class ReplicaContents {
     }
 
     /**
-     * What a partition holds.
+     * The contents of a partition.
      *
-     * @param crcs of its batches, by their base offsets
+     * @param crcs the CRC of each batch, by base offset
      */
     public record Batches(long logStart, long nextOffset, NavigableMap<Long, Long> crcs) {
-        /** This from an offset on. */
+        /** Returns the contents from the given offset on. */
         Batches from(long offset) {
             return new Batches(offset, nextOffset, crcs.tailMap(offset, true));
         }
     }
 
     /**
-     * Fails unless the replicas hold the same batches. Log starts may differ where retention is at work: the nodes that stop later
-     * go on with it.
+     * Fails unless the replicas hold the same batches. Log start offsets may differ, because retention continues on the
+     * nodes that stop later.
      */
     public static void assertSame(Map<Integer, Map<String, Batches>> one, Map<Integer, Map<String, Batches>> other) {
         assertThat(other.keySet()).isEqualTo(one.keySet());

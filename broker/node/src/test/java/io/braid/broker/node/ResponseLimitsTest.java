@@ -252,7 +252,7 @@ class ResponseLimitsTest {
             kind = Kind.RESPONSE,
             of = "Configs in a CreateTopics response",
             setting = "response.heap.percent",
-            error = "further topics are created, with `POLICY_VIOLATION` in place of their configs")
+            error = "Further topics are created, with `POLICY_VIOLATION` in place of their configs")
     void createTopicsOmitsConfigsThatDoNotFit() throws IOException {
         CreateTopicsRequestData create =
                 new CreateTopicsRequestData().setTimeoutMs(60_000).setValidateOnly(true);
@@ -266,9 +266,9 @@ class ResponseLimitsTest {
     @Test
     @Limit(
             kind = Kind.RESPONSE,
-            of = "Invalid records named in a Produce response",
+            of = "Invalid records listed in a Produce response",
             setting = "response.heap.percent",
-            error = "further batches name only their first invalid record")
+            error = "Further batches report only their first invalid record")
     void produceNamesFewerInvalidRecordsWhenTheyDoNotFit() throws Exception {
         SimpleRecord[] fromTheFuture = new SimpleRecord[1000];
         Arrays.fill(fromTheFuture, new SimpleRecord(Long.MAX_VALUE / 2, new byte[0]));
@@ -283,7 +283,7 @@ class ResponseLimitsTest {
             kind = Kind.RESPONSE,
             of = "Partitions in a DescribeTopicPartitions response",
             setting = "max.request.partition.size.limit",
-            error = "a cursor for the next page")
+            error = "The response has a cursor for the next page")
     void describeTopicPartitionsReturnsOnePage() throws IOException {
         DescribeTopicPartitionsResponseData page = connect("tenant")
                 .call(
@@ -301,12 +301,12 @@ class ResponseLimitsTest {
             kind = Kind.RESPONSE,
             of = "Records in a Fetch response",
             setting = "fetch.max.bytes",
-            error = "the rest follows in the next response")
+            error = "The remaining records follow in the next response")
     @Limit(
             kind = Kind.SHARED,
             of = "Fetched records in memory that clients have not read",
             setting = "fetch.inflight.max.bytes",
-            error = "responses of 64 KiB; empty ones on connections that do not read")
+            error = "Responses shrink to 64 KiB, and are empty on connections that do not read")
     void unreadFetchesMakeResponsesSmallButDoNotBlockOthers() throws Exception {
         Client admin = connect("admin");
         assertThat(fetchedBytes(admin)).isBetween(FETCH_MAX_BYTES / 2, FETCH_MAX_BYTES);
@@ -325,7 +325,7 @@ class ResponseLimitsTest {
             kind = Kind.INPUT,
             of = "Heap of decoded requests",
             setting = "request.heap.percent",
-            error = "requests wait; one that cannot fit closes its connection")
+            error = "Requests wait; a request that can never fit closes its connection")
     void requestWithMillionsOfTinyElementsClosesItsConnection() throws IOException {
         ByteBuffer emptyNames = ByteBuffer.allocate(8_000_004).putInt(0, 4_000_000);
         assertClosedAfter(ApiKeys.DESCRIBE_GROUPS.id, 0, false, emptyNames);
@@ -361,7 +361,7 @@ class ResponseLimitsTest {
             kind = Kind.SHARED,
             of = "Encoded responses that clients have not read",
             setting = "response.buffer.percent",
-            error = "responses wait; a connection that blocks them for 30 s is closed")
+            error = "Responses wait; a connection that blocks them for 30 s is closed")
     void unreadResponsesOfATenantLeaveMemoryForTheAdministrator() throws Exception {
         List<Client> stalled = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
@@ -373,7 +373,7 @@ class ResponseLimitsTest {
         assertThat(response.topics().find(MEDIUM).partitions()).hasSize(50_000);
 
         assertThat(stalled)
-                .as("the tenant's part holds one such response")
+                .as("the tenant's share holds one such response")
                 .filteredOn(Client::hasInput)
                 .hasSize(1);
         Client last = stalled.stream()
@@ -392,19 +392,19 @@ class ResponseLimitsTest {
             kind = Kind.SHARED,
             of = "Received requests in memory",
             setting = "queued.max.request.bytes",
-            error = "connections are not read")
+            error = "The node stops reading from connections")
     @Limit(
             kind = Kind.SHARED,
-            of = "One user's part of the memory for requests and responses, and of fetch sessions",
+            of = "One user's share of the memory for requests and responses, and of fetch sessions",
             value = SharedBudget.USER_PERCENT,
-            unit = "% of what other users leave",
-            error = "as for the entire budget, but only for that user")
+            unit = "% of the capacity that other users leave free",
+            error = "The same as for the whole budget, but only for that user")
     @Limit(
             kind = Kind.SHARED,
-            of = "Request memory of all connections that have not authenticated",
+            of = "Request memory of all unauthenticated connections",
             value = SharedBudget.UNAUTHENTICATED_PERCENT,
-            unit = "% of what users leave",
-            error = "their requests above 16 KiB wait")
+            unit = "% of the capacity that users leave free",
+            error = "Unauthenticated requests above 16 KiB wait")
     void incompleteRequestsLeaveMemoryForTheAdministrator() throws Exception {
         Semaphore sent = new Semaphore(0);
         for (int i = 0; i < 20; i++) {
@@ -426,7 +426,7 @@ class ResponseLimitsTest {
             kind = Kind.SHARED,
             of = "Fetch sessions",
             setting = "max.incremental.fetch.session.cache.slots",
-            error = "the client fetches without a session")
+            error = "The client fetches without a session")
     void tenantCannotTakeAllFetchSessions() throws IOException {
         Client tenant = connect("tenant");
         for (int i = 0; i < SESSION_SLOTS; i++) {

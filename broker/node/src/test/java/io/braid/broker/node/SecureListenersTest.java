@@ -28,10 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node with listeners of several kinds, and real clients on each. */
+/** Tests a node with several listener types, with real clients on each. */
 @Timeout(180)
 class SecureListenersTest {
-    /** Up to some 28 KB, in more than one TLS record. */
+    /** The records have up to about 28 KB, which spans more than one TLS record. */
     private static final int RECORDS = 60;
 
     private static final int STEP_BYTES = 479;
@@ -41,7 +41,7 @@ class SecureListenersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "SunJSSE"})
-    void clientsWriteAndReadByTlsWithAndWithoutACertificateOfTheirOwn(String provider) throws Exception {
+    void clientsProduceAndConsumeOverTlsWithAndWithoutAClientCertificate(String provider) throws Exception {
         TestStores stores = new TestStores(Files.createDirectory(data.resolve("stores")));
         try (TestNode node = TestNode.start(
                 data.resolve("node"),

@@ -11,11 +11,11 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Whom the certificate names that a listener shows to anybody. */
+/** Reads the subject of the certificate that a listener presents. */
 final class ShownCertificate {
     private ShownCertificate() {}
 
-    /** Such as {@code CN=node}. */
+    /** Returns the subject, such as {@code CN=node}. */
     static String at(int port) throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new Trusting()}, null);
@@ -25,7 +25,7 @@ final class ShownCertificate {
         }
     }
 
-    /** Waits until it is that one. */
+    /** Waits until the listener presents a certificate with this subject. */
     static void await(int port, String name) throws Exception {
         long startNs = System.nanoTime();
         while (!at(port).equals(name)) {

@@ -7,16 +7,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Starts what waits for each other. */
+/** Starts nodes that wait for each other during startup. */
 final class Starts {
     private Starts() {}
 
-    /** Starts one of them. */
+    /** Starts one node. */
     interface Start<N> {
         N of(int id) throws Exception;
     }
 
-    /** All of them side by side; returns when they are started. */
+    /** Starts all nodes concurrently and returns when they are ready. */
     static <N> Map<Integer, N> together(List<Integer> ids, Start<N> start) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(ids.size());
         try {

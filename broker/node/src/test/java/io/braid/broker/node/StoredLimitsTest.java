@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What all topics whose names begin alike may store together, wherever they are. */
+/** Tests the limit on the total bytes stored in all topics that share a prefix, across brokers. */
 @Timeout(300)
 class StoredLimitsTest {
     private static final int PARTITIONS = 12;
@@ -29,7 +29,7 @@ class StoredLimitsTest {
     Path data;
 
     @Test
-    void aFullPrefixTakesNothingUntilThereIsRoom() throws Exception {
+    void fullPrefixRejectsWritesUntilSpaceIsFreed() throws Exception {
         new Random(1).nextBytes(VALUE);
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3);
                 Admin admin = cluster.admin();
@@ -43,7 +43,8 @@ class StoredLimitsTest {
                             new NewTopic("other", PARTITIONS, (short) 3)))
                     .all()
                     .get();
-            // 12 partitions of 10 KB each: no broker leads so much, and all replicas together have three times that.
+            // 12 partitions of 10 KB each: no single broker leads that much, and all replicas together hold three
+            // times as much.
             limit(admin, 200_000);
             fill(producer, "shop.a");
             fill(producer, "other");
@@ -56,7 +57,7 @@ class StoredLimitsTest {
                 Thread.sleep(100);
             }
             assertThat(refusal).contains("prefix shop. may store 200000 bytes", "quota stored_bytes");
-            for (int partition = 0; partition < PARTITIONS; partition++) { // other brokers hear of it later
+            for (int partition = 0; partition < PARTITIONS; partition++) { // other brokers learn of it later
                 while (write(producer, "shop.a", partition).isEmpty()) {
                     Thread.sleep(100);
                 }
@@ -84,7 +85,7 @@ class StoredLimitsTest {
         }
     }
 
-    /** Why a small record is refused; empty when it is not. */
+    /** Writes a small record. Returns the error message, or an empty string on success. */
     private static String write(KafkaProducer<byte[], byte[]> producer, String topic, int partition) throws Exception {
         try {
             producer.send(new ProducerRecord<>(topic, partition, null, new byte[1]))

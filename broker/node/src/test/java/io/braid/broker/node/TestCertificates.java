@@ -9,13 +9,13 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
-/** Self-signed certificates for loopback, made by the JDK's keytool: each is its own authority. */
+/** Self-signed certificates for the loopback address, created with the JDK's keytool. Each is its own CA. */
 final class TestCertificates {
     private static final char[] PASSWORD = "password".toCharArray();
 
     private TestCertificates() {}
 
-    /** Makes key and certificate in a directory. */
+    /** Creates a key and a certificate in the directory. */
     static TlsPaths make(Path directory, String name) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * Nodes of one cluster, in this JVM or each in a process of its own, with an admin client.
+ * The nodes of one cluster, in this JVM or in separate processes, and an admin client.
  *
  * @param <N> TestNode or NodeProcess
  */
@@ -36,7 +36,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final short METADATA_VERSION = 12;
 
-    /** Starts one node and returns when it serves. */
+    /** Starts one node and returns when it is ready. */
     private interface Starter<N> {
         N start(Path data, String... settings) throws Exception;
     }
@@ -73,7 +73,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         }
     }
 
-    /** Starts all nodes, none of which runs, side by side. */
+    /** Starts all nodes concurrently. None of them may be running. */
     void startAll() throws Exception {
         ExecutorService starters = Executors.newFixedThreadPool(plan.nodes());
         try {
@@ -103,7 +103,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         return plan.bootstrap();
     }
 
-    /** Of {@code {gateway}} in the settings. */
+    /** Returns the address of the listener whose port is {@code {gateway}} in the settings. */
     public String gateway(int id) {
         return plan.gateway(id);
     }
@@ -112,7 +112,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         return admin;
     }
 
-    /** Forgets a node, which the test stops. */
+    /** Removes a node from the cluster's control and returns it. The caller must stop it. */
     public N take(int id) {
         return nodes.remove(id);
     }
@@ -133,7 +133,9 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
     }
 
-    /** The leader of the topic's first partition. Waits until every running broker knows a leader for each partition. */
+    /**
+     * Returns the leader of the topic's first partition, once every running broker knows a leader for each partition.
+     */
     public int leader(String topic) throws Exception {
         return await(topic, p -> p.leader() != null).get(0).leader().id();
     }
@@ -163,7 +165,10 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         }
     }
 
-    /** The partitions that one broker reports, none if it does not know the topic. Empty if the broker is not running. */
+    /**
+     * Returns the partitions that one broker reports: an empty list if it does not know the topic, and no value if it
+     * is not running.
+     */
     private Optional<List<TopicPartitionInfo>> partitions(int broker, String topic) {
         MetadataRequestData request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(false)
@@ -194,7 +199,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     @Override
     public void close() throws IOException {
         admin.close(Duration.ZERO);
-        // Together: a node alone would wait for a majority to hand its leadership to.
+        // Close concurrently: otherwise a node would wait for a majority in order to transfer its leadership.
         List<Thread> closing = nodes.values().stream()
                 .map(node -> new Thread(() -> closeQuietly(node)))
                 .toList();

@@ -21,9 +21,9 @@ public final class TestNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node alone.
+     * Starts a single node.
      *
-     * @param settings key, value, key, value ... over the defaults of a test
+     * @param settings alternating keys and values that override the test defaults
      */
     public static TestNode start(Path data, String... settings) throws Exception {
         return new TestNode(BraidNode.start(NodeConfig.parse(config(data, settings))));
@@ -47,7 +47,7 @@ public final class TestNode implements AutoCloseable {
         return bootstrap(0);
     }
 
-    /** Where one of its listeners is, counted from 0. */
+    /** Returns the address of a listener, by zero-based index. */
     public String bootstrap(int listener) {
         var at = node.kafkaAddresses().get(listener);
         return at.getAddress().getHostAddress() + ":" + at.getPort();
@@ -69,7 +69,7 @@ public final class TestNode implements AutoCloseable {
         return Integer.parseInt(node.readyLine(0).replaceAll(".* " + of + "=[^ ]*:(\\d+) .*", "$1"));
     }
 
-    /** Where its metrics are. */
+    /** Returns the address of the HTTP interface, which serves the metrics. */
     public String adminAddress() {
         return node.readyLine(0).replaceAll(".* admin=([^ ]*) .*", "$1");
     }
@@ -90,7 +90,7 @@ public final class TestNode implements AutoCloseable {
     public KafkaConsumer<byte[], byte[]> consumer(String... settings) {
         Properties p = properties(settings);
         p.putIfAbsent("auto.offset.reset", "earliest");
-        p.putIfAbsent("fetch.max.wait.ms", "50"); // closing waits for the answer
+        p.putIfAbsent("fetch.max.wait.ms", "50"); // closing waits for the fetch response
         return new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 

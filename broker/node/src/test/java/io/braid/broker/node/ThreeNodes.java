@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Three nodes in this JVM, controller and broker each. Owned by the test's thread. */
+/** Three nodes in this JVM, each of which is both controller and broker. Owned by the test thread. */
 public final class ThreeNodes implements AutoCloseable {
     private final Path directory;
     private final Map<Integer, Integer> controllerPorts = new TreeMap<>();
@@ -69,7 +69,7 @@ public final class ThreeNodes implements AutoCloseable {
         return texts;
     }
 
-    /** As {@code controller.quorum.voters} names them. */
+    /** Returns the value of {@code controller.quorum.voters}. */
     String voters() {
         return controllerPorts.entrySet().stream()
                 .map(e -> e.getKey() + "@127.0.0.1:" + e.getValue() + ":" + raftPorts.get(e.getKey()))
@@ -107,14 +107,14 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * A free port that the system gives to nobody else for a minute, neither to a server that takes any nor to a connection: one of
-     * its own has just ended (TIME_WAIT). A server that names it gets it.
+     * Returns a free port in TIME_WAIT. For a minute, the operating system does not assign it as an ephemeral port to a
+     * server or a connection, but a server can bind it explicitly.
      */
     static int freePort() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket client = new Socket(loopback, server.getLocalPort())) {
-            server.accept().close(); // before the client: the side that ends first is the one that remembers
+            server.accept().close(); // before the client, because the side that closes first enters TIME_WAIT
             return client.getPort();
         }
     }

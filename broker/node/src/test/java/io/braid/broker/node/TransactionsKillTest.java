@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes in processes of their own, which are killed one after the other under transactional producers: of each transaction readers of
- * committed ones see all records or none, and they get to the end.
+ * Kills three node processes one after the other while transactional producers write. A read_committed consumer must
+ * see all or none of each transaction's records, and must reach the end of the log.
  */
 @Timeout(300)
 @Tag("long")
@@ -41,7 +41,9 @@ class TransactionsKillTest {
     @TempDir
     Path data;
 
-    /** Where a writer's transaction writes: not everywhere, so that offsets differ. */
+    /**
+     * Returns the partitions that a transaction writes to. It omits some, so that offsets differ between partitions.
+     */
     private static List<Integer> partitions(int number) {
         return IntStream.range(0, PARTITIONS)
                 .filter(partition -> (partition + number) % 5 > 1)
@@ -49,14 +51,14 @@ class TransactionsKillTest {
                 .toList();
     }
 
-    /** How a transaction ended, as its producer knows. */
+    /** The outcome of a transaction, as known to its producer. */
     private enum End {
         COMMITTED,
         ABORTED,
         UNKNOWN
     }
 
-    /** Writes one transaction after the other, a record to each of its partitions, and commits three of four. */
+    /** Writes transactions in sequence, with one record per partition, and commits three out of four. */
     private static final class Writer extends Thread {
         private final Properties client;
         private final Map<String, End> ends;
@@ -87,7 +89,7 @@ class TransactionsKillTest {
                         ends.put(name, write(producer, name, partitions(number), number % 4 != 0));
                     }
                 } catch (KafkaException e) {
-                    System.out.println(getName() + " begins anew: " + e);
+                    System.out.println(getName() + " restarts: " + e);
                 }
             }
         }
@@ -110,14 +112,14 @@ class TransactionsKillTest {
                     committed.incrementAndGet();
                     return End.COMMITTED;
                 } catch (TimeoutException e) {
-                    // It may be said again.
+                    // The commit may be retried.
                 }
             }
         }
     }
 
     @Test
-    void transactionsAreWholeWhicheverNodeIsKilled() throws Exception {
+    void transactionsStayAtomicWhicheverNodeIsKilled() throws Exception {
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, "min.insync.replicas", "2")) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
             cluster.awaitInSync(TOPIC, 3);
@@ -152,7 +154,7 @@ class TransactionsKillTest {
         ThreeNodes.await("more transactions than " + committed.get(), () -> committed.get() >= wanted);
     }
 
-    /** The partitions in which each transaction was read. */
+    /** Returns the partitions in which each transaction was read. */
     private static Map<String, List<Integer>> read(Properties client) {
         Properties reader = new Properties();
         reader.put("bootstrap.servers", client.get("bootstrap.servers"));
@@ -170,7 +172,7 @@ class TransactionsKillTest {
             consumer.assign(all);
             consumer.seekToBeginning(all);
             Map<TopicPartition, Long> ends = uncommitted.endOffsets(all);
-            ThreeNodes.await("the end of the log is stable", () -> {
+            ThreeNodes.await("the last stable offset reaches the log end offset", () -> {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofMillis(100))) {
                     found.computeIfAbsent(new String(r.value(), StandardCharsets.UTF_8), name -> new ArrayList<>())
                             .add(r.partition());
@@ -199,6 +201,6 @@ class TransactionsKillTest {
                 }
             }
         }
-        System.out.println("transactions: " + ends.size() + ", of which nobody knows the end: " + unknown);
+        System.out.println("transactions: " + ends.size() + ", with an unknown outcome: " + unknown);
     }
 }

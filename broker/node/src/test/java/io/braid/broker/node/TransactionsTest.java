@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions of real clients on one node. */
+/** Tests transactions with real clients on one node. */
 @Tag("cluster")
 @Timeout(180)
 class TransactionsTest {
@@ -62,7 +62,10 @@ class TransactionsTest {
                 .toList();
     }
 
-    /** What a reader of committed transactions finds up to the end that the broker names, as {@code partition:value}. */
+    /**
+     * Returns the records that a read_committed consumer reads up to the broker's end offsets, as
+     * {@code partition:value}.
+     */
     private static List<String> committed(TestNode node) {
         try (KafkaConsumer<byte[], byte[]> consumer = node.consumer("isolation.level", "read_committed")) {
             consumer.assign(partitions());
@@ -90,7 +93,10 @@ class TransactionsTest {
         return all;
     }
 
-    /** A transaction is committed once the coordinator knows, and seen once its shards have written that. */
+    /**
+     * Waits for the records. A commit returns once the coordinator has recorded it, but is visible only after the
+     * shards have written it.
+     */
     private static void awaitCommitted(TestNode node, List<String> expected) {
         ThreeNodes.await(expected.size() + " records", () -> committed(node).size() >= expected.size());
         assertThat(committed(node)).isEqualTo(expected);
@@ -105,7 +111,7 @@ class TransactionsTest {
     }
 
     @Test
-    void readersSeeWhatWasCommittedAlsoAfterARestart() throws Exception {
+    void committedRecordsAreVisibleBeforeAndAfterARestart() throws Exception {
         try (TestNode node = TestNode.start(data)) {
             createTopic(node);
             try (KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", "a");
@@ -140,7 +146,7 @@ class TransactionsTest {
     }
 
     @Test
-    void openTransactionIsSeenInOffsetsAndAmongTheProducers() throws Exception {
+    void openTransactionAppearsInListOffsetsAndDescribeProducers() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> plain = node.producer();
@@ -166,7 +172,7 @@ class TransactionsTest {
                     .containsExactly(1L);
             producer.commitTransaction();
 
-            ThreeNodes.await("the end in the log", () -> {
+            ThreeNodes.await("the transaction marker is written", () -> {
                 try {
                     return end(admin, 0, IsolationLevel.READ_COMMITTED) == 3;
                 } catch (Exception e) {
@@ -177,7 +183,7 @@ class TransactionsTest {
     }
 
     @Test
-    void operatorEndsWhatIsOpenInOnePartition() throws Exception {
+    void operatorAbortsAnOpenTransactionInOnePartition() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", "a")) {
@@ -207,7 +213,7 @@ class TransactionsTest {
     }
 
     @Test
-    void waitingReaderHearsOfTheCommitThoughItWantsManyBytes() throws Exception {
+    void commitWakesAWaitingFetchDespiteLargeMinBytes() throws Exception {
         try (TestNode node = TestNode.start(data);
                 KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", "a");
                 KafkaConsumer<byte[], byte[]> consumer = node.consumer(
@@ -223,7 +229,7 @@ class TransactionsTest {
             producer.commitTransaction();
 
             assertThat(consumer.poll(Duration.ofSeconds(20)).count()).isEqualTo(1);
-            consumer.close(CloseOptions.timeout(Duration.ZERO)); // the next fetch waits already
+            consumer.close(CloseOptions.timeout(Duration.ZERO)); // the next fetch is already waiting
         }
     }
 }

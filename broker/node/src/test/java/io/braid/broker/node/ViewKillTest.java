@@ -24,14 +24,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker of three is killed while a group reads a view of topics that are written to, and has records that no other one has: it gives them up when it
- * returns. The group gets each record once, in the order of its topic.
+ * Kills one of three brokers while a group reads a view of topics that are being written to. The broker has
+ * unreplicated records, which it truncates when it restarts. The group must receive each record once, in the order of
+ * its topic.
  */
 @Timeout(180)
 @Tag("long")
 class ViewKillTest {
     private static final int TOPICS = 40;
-    /** More than followers may have asked for already when they stop. */
+    /** More records than the followers can have requested before they are suspended. */
     private static final int GIVEN_UP = 50;
 
     private static final TopicPartition PARTLY = new TopicPartition("devices.partly", 0);
@@ -40,7 +41,7 @@ class ViewKillTest {
     Path data;
 
     @Test
-    void aGroupLosesAndDoublesNothingWhenABrokerIsKilled() throws Exception {
+    void groupLosesAndDuplicatesNothingWhenABrokerIsKilled() throws Exception {
         try (TestCluster<NodeProcess> cluster =
                         TestCluster.processes(data, 3, "min.insync.replicas", "2", "shards.per.pool", "6");
                 ViewedRecords records = new ViewedRecords(cluster, "all", "devices.")) {
@@ -69,7 +70,7 @@ class ViewKillTest {
         }
     }
 
-    /** Kills a broker that has appended what no follower has, and returns which it was. */
+    /** Kills a broker that has appended records which no follower has, and returns its id. */
     private static int killWithUncommitted(TestCluster<NodeProcess> cluster) throws Exception {
         int victim = cluster.leader(PARTLY.topic());
         List<Integer> others = List.of(1 + victim % 3, 1 + (victim + 1) % 3);
@@ -95,7 +96,7 @@ class ViewKillTest {
         return victim;
     }
 
-    /** What is left of the topic that the killed broker led. */
+    /** Returns the remaining records of the topic that the killed broker led. */
     private static List<String> read(String bootstrap) {
         Properties client = new Properties();
         client.put("bootstrap.servers", bootstrap);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A view shows nobody what he may not read by itself. */
+/** A view never exposes records that the user may not read directly. */
 @Timeout(180)
 class ViewRightsTest {
     @TempDir
@@ -47,7 +47,7 @@ class ViewRightsTest {
     }
 
     @Test
-    void oneTopicThatIsDeniedIsEnoughToRefuseTheView() throws Exception {
+    void oneDeniedTopicDeniesTheWholeView() throws Exception {
         try (TestNode node = TestNode.start(
                         data,
                         "authorizer.class.name",

@@ -30,17 +30,17 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A group reads a view of topics while numbered records are written to them: each acknowledged one has to come to one member, once, and in the order of its
- * partition. What other producers write to such topics is read too, and does not count.
+ * A group reads a view while numbered records are written to its topics. Each acknowledged record must reach exactly
+ * one member, once and in partition order. Records of other producers are read but ignored.
  */
 public final class ViewedRecords implements AutoCloseable {
     private static final String GROUP = "readers";
 
-    /** A partition that is written to. */
+    /** A partition that the producer writes to. */
     private static final class Written {
         private final TopicPartition to;
         private final AtomicLong acknowledged = new AtomicLong();
-        /** Of the writing thread. */
+        /** Owned by the producer thread. */
         private long next;
 
         Written(TopicPartition to) {
@@ -48,7 +48,7 @@ public final class ViewedRecords implements AutoCloseable {
         }
     }
 
-    /** A record as the view shows it. */
+    /** A record as read from the view. */
     private record Found(int shard, long offset, TopicPartition from, String value) {
         static Found of(ConsumerRecord<byte[], byte[]> record) {
             TopicPartition from = new TopicPartition(
@@ -70,10 +70,10 @@ public final class ViewedRecords implements AutoCloseable {
     private final Thread writer = new Thread(this::write, "writer");
     private final List<Thread> members = new ArrayList<>();
     private volatile boolean stop;
-    /** Nothing is acknowledged any more. */
+    /** Set once no more records will be acknowledged. */
     private volatile boolean complete;
 
-    /** Makes the view. */
+    /** Creates the view. */
     public ViewedRecords(TestCluster<?> cluster, String view, String prefix) throws Exception {
         this.cluster = cluster;
         this.view = view;
@@ -84,7 +84,7 @@ public final class ViewedRecords implements AutoCloseable {
                 .get();
     }
 
-    /** Makes topics, which are written to from now on. */
+    /** Creates topics and includes them in all further writes. */
     public void write(int partitions, List<String> topics) throws Exception {
         cluster.admin()
                 .createTopics(topics.stream()
@@ -99,7 +99,7 @@ public final class ViewedRecords implements AutoCloseable {
         }
     }
 
-    /** Begins to write, and to read with so many members. */
+    /** Starts the producer and {@code count} group members. */
     public void start(int count) {
         writer.start();
         for (int m = 0; m < count; m++) {
@@ -145,7 +145,7 @@ public final class ViewedRecords implements AutoCloseable {
                 "group.id", GROUP,
                 "auto.offset.reset", "earliest",
                 "auto.commit.interval.ms", "200",
-                "metadata.max.age.ms", "500"); // new partitions are found by it
+                "metadata.max.age.ms", "500"); // the metadata refresh discovers new partitions
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(member)) {
             consumer.subscribe(List.of(view));
             while (!complete || found() < acknowledged()) {
@@ -173,7 +173,7 @@ public final class ViewedRecords implements AutoCloseable {
         return some == null ? List.of() : some;
     }
 
-    /** Waits until so many further records were written and read, and each partition that is written to has one of them. */
+    /** Waits until this many more records have been written and read, including at least one from each partition. */
     public void awaitMore(int records) throws InterruptedException {
         long wanted = acknowledged() + records;
         Map<TopicPartition, Integer> before = new HashMap<>();
@@ -187,7 +187,9 @@ public final class ViewedRecords implements AutoCloseable {
         }
     }
 
-    /** What the group has committed, as soon as that is something for each of the view's partitions that there are. */
+    /**
+     * Waits until the group has committed an offset for every current partition of the view, and returns the offsets.
+     */
     public Map<TopicPartition, OffsetAndMetadata> awaitCommitted() throws Exception {
         while (true) {
             Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(cluster.admin()
@@ -203,7 +205,7 @@ public final class ViewedRecords implements AutoCloseable {
         }
     }
 
-    /** Writes no more, waits until all was read, and checks it. */
+    /** Stops writing, waits until all records have been read, and verifies them. */
     public void finish() throws InterruptedException {
         stop = true;
         writer.join();
@@ -224,7 +226,7 @@ public final class ViewedRecords implements AutoCloseable {
         }
     }
 
-    /** Values that the view has shown of a partition, in its order. */
+    /** Returns the values that the view has delivered from a partition, in order. */
     public List<String> values(TopicPartition from) {
         return found(from).stream()
                 .sorted(Comparator.comparingLong(Found::offset))
@@ -232,7 +234,10 @@ public final class ViewedRecords implements AutoCloseable {
                 .toList();
     }
 
-    /** After {@link #finish}: whoever goes on from offsets that were committed gets what the group got from there on, at the same offsets. */
+    /**
+     * Checks that a consumer that resumes from committed offsets receives the same records as the group did, at the
+     * same offsets. Call it after {@link #finish}.
+     */
     public void checkFrom(Map<TopicPartition, OffsetAndMetadata> committed) {
         List<Found> again = new ArrayList<>();
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of("auto.offset.reset", "none"))) {
@@ -255,7 +260,7 @@ public final class ViewedRecords implements AutoCloseable {
         assertThat(again.stream().sorted(order).toList()).isEqualTo(expected);
     }
 
-    /** Ends the threads. */
+    /** Stops the threads. */
     @Override
     public void close() {
         stop = true;

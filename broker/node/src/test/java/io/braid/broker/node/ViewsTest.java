@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Views as Kafka's own clients meet them. */
+/** Tests views with Kafka's own clients. */
 @Timeout(180)
 class ViewsTest {
     @TempDir
@@ -58,9 +58,9 @@ class ViewsTest {
         node.close();
     }
 
-    // ---- what tests begin with
+    // ---- fixture
 
-    /** Where a record of a view says it comes from, and what it is. */
+    /** The origin and value of a record in a view. */
     private record Found(String topic, int partition, long offset, String value) {
         static Found of(ConsumerRecord<byte[], byte[]> record) {
             return new Found(
@@ -129,7 +129,7 @@ class ViewsTest {
         }
     }
 
-    /** Those of each partition by themselves, as the order among partitions is nobody's. */
+    /** Groups records by partition, because the order across partitions is undefined. */
     private static Map<String, List<Found>> byPartition(List<Found> found) {
         Map<String, List<Found>> all = new HashMap<>();
         found.forEach(each -> all.computeIfAbsent(each.topic() + "-" + each.partition(), key -> new ArrayList<>())
@@ -141,7 +141,7 @@ class ViewsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "zstd", "snappy"})
-    void showsEveryRecordOnceInTheOrderOfItsPartition(String codec) throws Exception {
+    void deliversEveryRecordOnceInPartitionOrder(String codec) throws Exception {
         String prefix = "all-" + codec + ".";
         List<Found> sent = new ArrayList<>();
         try (KafkaProducer<byte[], byte[]> batching = node.producer("compression.type", codec, "linger.ms", "5")) {
@@ -167,7 +167,7 @@ class ViewsTest {
     }
 
     @Test
-    void aGroupSharesAViewAndItsLagEndsAtNothing() throws Exception {
+    void groupSharesAViewAndItsLagReachesZero() throws Exception {
         createView("shared", "share.");
         createTopic("share.1", 1);
         createTopic("not-shared", 1);
@@ -237,7 +237,7 @@ class ViewsTest {
     }
 
     @Test
-    void deletedTopicsGo() throws Exception {
+    void deletedTopicsLeaveTheView() throws Exception {
         createView("going", "go.");
         createTopic("go.1", 1);
         createTopic("go.2", 1);
@@ -249,7 +249,7 @@ class ViewsTest {
     }
 
     @Test
-    void showsCommittedTransactionsOnlyToThoseWhoWantThat() throws Exception {
+    void onlyReadCommittedConsumersSkipAbortedTransactions() throws Exception {
         createView("transactions", "txn.");
         createTopic("txn.1", 1);
         createTopic("txn.2", 1);
@@ -293,7 +293,7 @@ class ViewsTest {
     }
 
     @Test
-    void whatWasDeletedIsNotShown() throws Exception {
+    void deletedRecordsAreNotDelivered() throws Exception {
         createView("trimmed", "trim.");
         createView("trimmed-raw", "trim.", "view.records", "as-stored");
         createTopic("trim.1", 1);
@@ -351,7 +351,7 @@ class ViewsTest {
     }
 
     @Test
-    void theEndForReadersOfCommittedTransactionsIsWhereTheyHaveToStop() throws Exception {
+    void readCommittedEndOffsetIsTheLastStableOffset() throws Exception {
         createView("ends", "end.");
         createView("other-ends", "other-end.");
         createTopic("end.1", 3);
@@ -382,7 +382,7 @@ class ViewsTest {
     }
 
     @Test
-    void batchesCanStayAsTheyWereSent() throws Exception {
+    void batchesCanBeDeliveredAsStored() throws Exception {
         createView("as-stored", "raw.", "view.records", "as-stored");
         createTopic("raw.1", 1);
         try (KafkaProducer<byte[], byte[]> batching = node.producer("compression.type", "lz4", "linger.ms", "50");
@@ -429,7 +429,7 @@ class ViewsTest {
     }
 
     @Test
-    void whatAViewCannotDoIsRefused() throws Exception {
+    void unsupportedOperationsOnAViewAreRejected() throws Exception {
         createView("strict", "strict.");
         assertThatThrownBy(() -> send("strict", 0, "x"))
                 .hasCauseInstanceOf(InvalidTopicException.class)
