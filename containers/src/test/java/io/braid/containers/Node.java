@@ -109,7 +109,7 @@ final class Node implements AutoCloseable {
 
     void kill() {
         docker.killContainerCmd(containerId()).withSignal("SIGKILL").exec();
-        Conditions.await("node " + id + " is dead", READY_TIMEOUT, () -> !running());
+        Conditions.await("node " + id + " is dead", READY_TIMEOUT).until(() -> !running());
     }
 
     /**
@@ -117,7 +117,7 @@ final class Node implements AutoCloseable {
      * threads.
      */
     void pause() {
-        Conditions.await("node " + id + " is paused", READY_TIMEOUT, () -> {
+        Conditions.await("node " + id + " is paused", READY_TIMEOUT).until(() -> {
             docker.pauseContainerCmd(containerId()).exec();
             return true;
         });
@@ -176,7 +176,7 @@ final class Node implements AutoCloseable {
     }
 
     void awaitReady() {
-        Conditions.await("node " + id + " is ready", READY_TIMEOUT, () -> {
+        Conditions.await("node " + id + " is ready", READY_TIMEOUT).until(() -> {
             if (!running()) {
                 throw new IllegalStateException("the container exited: " + log());
             }

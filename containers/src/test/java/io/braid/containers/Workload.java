@@ -149,19 +149,16 @@ final class Workload implements AutoCloseable {
         Map<TopicPartition, Integer> before = new HashMap<>();
         acknowledged.forEach((partition, offsets) -> before.put(partition, offsets.size()));
         // The first writes may already have been in flight.
-        Conditions.await(
-                "every partition accepts writes " + when,
-                PATIENCE,
-                () -> healthy()
+        Conditions.await("every partition accepts writes " + when, PATIENCE)
+                .until(() -> healthy()
                         && partitions().stream()
                                 .allMatch(p -> acknowledged.get(p).size() > before.get(p) + 2));
         Map<TopicPartition, Long> ends = new HashMap<>();
         acknowledged.forEach((partition, offsets) ->
                 ends.put(partition, offsets.keySet().stream().max(Long::compare).orElseThrow()));
-        Conditions.await(
-                "every partition is read " + when,
-                PATIENCE,
-                () -> healthy() && partitions().stream().allMatch(p -> seen.getOrDefault(p, -1L) >= ends.get(p)));
+        Conditions.await("every partition is read " + when, PATIENCE)
+                .until(() ->
+                        healthy() && partitions().stream().allMatch(p -> seen.getOrDefault(p, -1L) >= ends.get(p)));
     }
 
     private boolean healthy() {
@@ -173,7 +170,7 @@ final class Workload implements AutoCloseable {
 
     /** Waits until every partition has all its replicas in sync again. */
     void awaitInSync() {
-        Conditions.await("all replicas are in sync", PATIENCE, () -> {
+        Conditions.await("all replicas are in sync", PATIENCE).until(() -> {
             TopicDescription description =
                     admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
             return description.partitions().stream().allMatch(p -> p.isr().size() == REPLICAS);
@@ -216,7 +213,7 @@ final class Workload implements AutoCloseable {
             acknowledged.forEach((partition, offsets) ->
                     offsets.keySet().forEach(offset -> ends.merge(partition, offset + 1, Math::max)));
             partitions().forEach(p -> stored.put(p, new HashMap<>()));
-            Conditions.await("everything is read", PATIENCE, () -> {
+            Conditions.await("everything is read", PATIENCE).until(() -> {
                 for (ConsumerRecord<Long, Long> record : all.poll(Duration.ofMillis(200))) {
                     stored.get(new TopicPartition(topic, record.partition())).put(record.offset(), record.value());
                 }

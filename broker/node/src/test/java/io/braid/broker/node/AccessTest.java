@@ -116,7 +116,9 @@ class AccessTest {
                         .as("%s without permissions: %s", name(row), answer)
                         .isEqualTo(!row.rights().isEmpty());
             }
-            softly.assertThat(metadataVersion(caller)).as("the metadata version after denied requests").isEqualTo(before);
+            softly.assertThat(metadataVersion(caller))
+                    .as("the metadata version after denied requests")
+                    .isEqualTo(before);
 
             for (AccessRow row : rows) {
                 for (Right missing : row.rights()) {

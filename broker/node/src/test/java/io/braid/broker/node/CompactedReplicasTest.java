@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.LogDirectory;
@@ -173,14 +174,14 @@ class CompactedReplicasTest {
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                int most = sent.get(partition).size() / 2;
-                int found;
-                do {
-                    SortedMap<Long, String> read = read(consumer, new TopicPartition(TOPIC, partition));
-                    assertThat(sent.get(partition).entrySet()).containsAll(read.entrySet());
-                    assertThat(latest(read)).isEqualTo(latest(sent.get(partition)));
-                    found = read.size();
-                } while (found > most);
+                TopicPartition topicPartition = new TopicPartition(TOPIC, partition);
+                SortedMap<Long, String> written = sent.get(partition);
+                awaitLong(topicPartition + " is compacted").until(() -> {
+                    SortedMap<Long, String> read = read(consumer, topicPartition);
+                    assertThat(written.entrySet()).containsAll(read.entrySet());
+                    assertThat(latest(read)).isEqualTo(latest(written));
+                    return read.size() <= written.size() / 2;
+                });
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -121,16 +120,12 @@ class CompactedTopicTest {
         return latest;
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            LockSupport.parkNanos(50_000_000);
-        }
-    }
-
     private void awaitSizes(TestNode node, int records) {
         for (int p = 0; p < CODECS.size(); p++) {
             int partition = p;
-            await(() -> read(node, partition).size() <= records);
+            awaitLong("partition " + partition + " is compacted")
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(() -> read(node, partition).size() <= records);
         }
     }
 
@@ -202,7 +197,9 @@ class CompactedTopicTest {
                                     new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET))))
                     .all()
                     .get();
-            await(() -> read(node, 0).size() == 2);
+            awaitLong("the topic is compacted")
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(() -> read(node, 0).size() == 2);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,21 +45,25 @@ class ConsumerGroupNodeTest {
                     .all()
                     .get(60, TimeUnit.SECONDS);
             KafkaConsumer<byte[], byte[]> a = join(node, "consumer");
-            await(() -> a.assignment().size() == 6);
+            pollUntil("a has all partitions", () -> a.assignment().size() == 6);
             KafkaConsumer<byte[], byte[]> b = join(node, "consumer");
-            await(() -> a.assignment().size() == 3 && b.assignment().size() == 3);
+            pollUntil(
+                    "a and b have 3 partitions each",
+                    () -> a.assignment().size() == 3 && b.assignment().size() == 3);
             ConsumerGroupDescription group = describe(admin);
             assertEquals(GroupType.CONSUMER, group.type());
-            await(() -> describe(admin).groupState() == GroupState.STABLE);
+            pollUntil("the group is stable", () -> describe(admin).groupState() == GroupState.STABLE);
 
             admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(8)))
                     .all()
                     .get(60, TimeUnit.SECONDS);
-            await(() -> a.assignment().size() == 4 && b.assignment().size() == 4);
+            pollUntil(
+                    "the new partitions are assigned",
+                    () -> a.assignment().size() == 4 && b.assignment().size() == 4);
 
             live.remove(b);
             b.close();
-            await(() -> a.assignment().size() == 8);
+            pollUntil("a has all partitions", () -> a.assignment().size() == 8);
             a.close();
         }
     }
@@ -75,7 +80,7 @@ class ConsumerGroupNodeTest {
             KafkaConsumer<byte[], byte[]> a = consumer(node, "consumer");
             a.subscribe(new SubscriptionPattern("log-[ab]"));
             live.add(a);
-            await(() -> a.assignment().size() == 2);
+            pollUntil("a has the matching partitions", () -> a.assignment().size() == 2);
             a.commitSync(Map.of(new TopicPartition("log-a", 0), new OffsetAndMetadata(0, "here")));
         }
         try (TestNode node = TestNode.start(data, concat(FAST, "listeners", "PLAINTEXT://127.0.0.1:" + port));
@@ -84,7 +89,7 @@ class ConsumerGroupNodeTest {
             admin.createTopics(List.of(new NewTopic("log-b", 1, (short) 1)))
                     .all()
                     .get(60, TimeUnit.SECONDS);
-            await(() -> a.assignment().size() == 3);
+            pollUntil("a has the new matching partition", () -> a.assignment().size() == 3);
             assertEquals(
                     "here",
                     admin.listConsumerGroupOffsets("g")
@@ -104,13 +109,20 @@ class ConsumerGroupNodeTest {
                     .all()
                     .get(60, TimeUnit.SECONDS);
             KafkaConsumer<byte[], byte[]> classic = join(node, "classic");
-            await(() -> classic.assignment().size() == 4);
+            pollUntil(
+                    "the classic member has all partitions",
+                    () -> classic.assignment().size() == 4);
             KafkaConsumer<byte[], byte[]> modern = join(node, "consumer");
-            await(() -> classic.assignment().size() == 2 && modern.assignment().size() == 2);
+            pollUntil(
+                    "both members have 2 partitions",
+                    () -> classic.assignment().size() == 2
+                            && modern.assignment().size() == 2);
 
             live.remove(modern);
             modern.close();
-            await(() -> classic.assignment().size() == 4);
+            pollUntil(
+                    "the classic member has all partitions again",
+                    () -> classic.assignment().size() == 4);
             assertEquals(GroupType.CLASSIC, describe(admin).type());
             classic.close();
         }
@@ -155,22 +167,19 @@ class ConsumerGroupNodeTest {
     }
 
     /** Polls all members until the condition holds. No partition may ever be assigned to two members. */
-    private void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertTrue(
-                    System.nanoTime() < deadline,
-                    () -> "still "
-                            + live.stream().map(KafkaConsumer::assignment).toList());
-            Set<TopicPartition> owned = new HashSet<>();
-            for (KafkaConsumer<byte[], byte[]> consumer : live) {
-                consumer.poll(Duration.ofMillis(20));
+    private void pollUntil(String description, BooleanSupplier condition) {
+        await(description).until(() -> {
+            if (condition.getAsBoolean()) {
+                return true;
             }
+            live.forEach(consumer -> consumer.poll(Duration.ofMillis(20)));
+            Set<TopicPartition> owned = new HashSet<>();
             for (KafkaConsumer<byte[], byte[]> consumer : live) {
                 for (TopicPartition partition : consumer.assignment()) {
                     assertTrue(owned.add(partition), () -> partition + " has two owners");
                 }
             }
-        }
+            return false;
+        });
     }
 }

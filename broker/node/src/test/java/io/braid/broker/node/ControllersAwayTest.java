@@ -1,6 +1,6 @@
 package io.braid.broker.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
@@ -140,20 +140,21 @@ class ControllersAwayTest {
                 .get();
     }
 
-    private static void awaitCreated(Admin admin) throws Exception {
-        long endNs = System.nanoTime() + 60_000_000_000L;
-        while (true) {
-            try {
-                create(admin, "after", 5_000);
-                return;
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof TopicExistsException) {
-                    return; // an attempt that timed out has succeeded
-                }
-                assertThat(e.getCause()).isInstanceOf(RetriableException.class);
-                assertThat(System.nanoTime()).as("in time").isLessThan(endNs);
-            }
-        }
+    private static void awaitCreated(Admin admin) {
+        await("a topic can be created again")
+                .ignoreExceptionsMatching(
+                        e -> e instanceof ExecutionException && e.getCause() instanceof RetriableException)
+                .until(() -> {
+                    try {
+                        create(admin, "after", 5_000);
+                    } catch (ExecutionException e) {
+                        // If the topic exists, an attempt that timed out has succeeded.
+                        if (!(e.getCause() instanceof TopicExistsException)) {
+                            throw e;
+                        }
+                    }
+                    return true;
+                });
     }
 
     private void consume(String bootstrap) {
@@ -171,6 +172,6 @@ class ControllersAwayTest {
     }
 
     private void awaitConsumed(long count) {
-        ThreeNodes.await("records are consumed", () -> consumed.get() >= count);
+        await("records are consumed").until(() -> consumed.get() >= count);
     }
 }

@@ -3,6 +3,7 @@ package io.braid.broker.node;
 import static io.braid.broker.node.Limit.Kind.INPUT;
 import static io.braid.broker.node.Limit.Kind.SHARED;
 import static io.braid.broker.node.Limit.Kind.STATE;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -87,14 +87,18 @@ class CoordinatorLimitsTest {
         for (byte type = 0; type < 2; type++) {
             FindCoordinatorRequestData find =
                     new FindCoordinatorRequestData().setKeyType(type).setKey(NORMAL);
-            await(Errors.NONE, () -> {
-                FindCoordinatorResponseData found = client.call(ApiKeys.FIND_COORDINATOR, 3, find);
-                return Errors.forCode(found.errorCode());
-            });
+            awaitLong("the coordinator is found")
+                    .until(
+                            () -> {
+                                FindCoordinatorResponseData found = client.call(ApiKeys.FIND_COORDINATOR, 3, find);
+                                return Errors.forCode(found.errorCode());
+                            },
+                            Errors.NONE::equals);
         }
-        await(Errors.NONE, () -> commit(client, NORMAL, 0, 1, ""));
-        await(Errors.NONE, () -> Errors.forCode(listGroups().errorCode()));
-        await(Errors.NONE, () -> initProducer(NORMAL, 1000));
+        awaitLong("a commit succeeds").until(() -> commit(client, NORMAL, 0, 1, ""), Errors.NONE::equals);
+        awaitLong("groups can be listed")
+                .until(() -> Errors.forCode(listGroups().errorCode()), Errors.NONE::equals);
+        awaitLong("a producer can be initialized").until(() -> initProducer(NORMAL, 1000), Errors.NONE::equals);
     }
 
     private static void start(String budgetPercent, String ceilingPercent) throws IOException {
@@ -307,12 +311,13 @@ class CoordinatorLimitsTest {
         stop();
         start("1", "1");
 
-        await(true, () -> overview().contains(CEILING));
-        await(Errors.COORDINATOR_NOT_AVAILABLE, () -> commit(client, "vast", 0, 1, ""));
-        await(Errors.NONE, () -> commit(client, NORMAL, 0, 1, ""));
-        await(true, () -> listGroups().groups().stream()
+        awaitLong("the overview reports the ceiling").until(() -> overview().contains(CEILING));
+        awaitLong("the large group is unavailable")
+                .until(() -> commit(client, "vast", 0, 1, ""), Errors.COORDINATOR_NOT_AVAILABLE::equals);
+        awaitLong("a commit succeeds").until(() -> commit(client, NORMAL, 0, 1, ""), Errors.NONE::equals);
+        awaitLong("the normal group is listed").until(() -> listGroups().groups().stream()
                 .anyMatch(group -> group.groupId().equals(NORMAL)));
-        await(Errors.NONE, () -> initProducer(NORMAL, 1000));
+        awaitLong("a producer can be initialized").until(() -> initProducer(NORMAL, 1000), Errors.NONE::equals);
     }
 
     // ---- requests
@@ -386,11 +391,5 @@ class CoordinatorLimitsTest {
         return new HttpCalls(node.adminAddress())
                 .get("/v1/overview", "Authorization", "Basic " + login)
                 .text();
-    }
-
-    private static <T> void await(T expected, Callable<T> attempt) throws Exception {
-        while (!attempt.call().equals(expected)) {
-            Thread.sleep(20);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,7 +86,7 @@ class DescribeProducersTest {
                             Map.of(allBrokers, List.of(new AlterConfigOp(soon, AlterConfigOp.OpType.SET))))
                     .all()
                     .get();
-            ThreeNodes.await("the producer has expired", () -> producers(admin, "a", new DescribeProducersOptions())
+            await("the producer has expired").until(() -> producers(admin, "a", new DescribeProducersOptions())
                     .isEmpty());
         }
     }

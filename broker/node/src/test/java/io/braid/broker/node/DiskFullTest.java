@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.AfterEach;
@@ -89,16 +91,13 @@ class DiskFullTest {
         throw new AssertionError("the disk never filled up");
     }
 
-    private static long writeWhenPossible(KafkaProducer<byte[], byte[]> producer, long number)
-            throws InterruptedException {
-        while (true) {
-            try {
-                return producer.send(record(number)).get().offset();
-            } catch (ExecutionException e) {
-                assertThat(e).hasCauseInstanceOf(KafkaStorageException.class);
-                Thread.sleep(50); // until the watchdog has seen the space
-            }
-        }
+    private static long writeWhenPossible(KafkaProducer<byte[], byte[]> producer, long number) {
+        return awaitLong("the watchdog has detected the free space")
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsMatching(
+                        e -> e instanceof ExecutionException && e.getCause() instanceof KafkaStorageException)
+                .until(() -> producer.send(record(number)).get(), RecordMetadata::hasOffset)
+                .offset();
     }
 
     private static ProducerRecord<byte[], byte[]> record(long number) {

@@ -1,5 +1,7 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -17,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -62,10 +63,8 @@ class EmptyTopicsTest {
         return all.stream().collect(Collectors.toMap(TopicListing::name, TopicListing::topicId));
     }
 
-    private static void awaitTopics(Admin admin, String... names) throws Exception {
-        while (!topics(admin).keySet().equals(Set.of(names))) {
-            Thread.sleep(20);
-        }
+    private static void awaitTopics(Admin admin, String... names) {
+        awaitLong("the topics are " + List.of(names)).until(() -> topics(admin).keySet(), Set.of(names)::equals);
     }
 
     @Test
@@ -126,14 +125,11 @@ class EmptyTopicsTest {
             }
             // Any broker may respond, and a restarted one can be behind: the assertions use the list that ended the
             // wait.
-            Map<String, Uuid> now = topics(admin);
-            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-            while (!now.keySet().equals(sent.keySet()) && System.nanoTime() - deadline < 0) {
-                Thread.sleep(50);
-                now = topics(admin);
-            }
+            Map<String, Uuid> now = await("only the topics with records remain: " + sent.keySet())
+                    .atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(() -> topics(admin), listed -> listed.keySet().equals(sent.keySet()));
 
-            assertThat(now.keySet()).containsExactlyInAnyOrderElementsOf(sent.keySet());
             assertThat(read(cluster.bootstrap(), now.keySet())).containsExactlyInAnyOrderElementsOf(sent.keySet());
             assertThat(now.entrySet())
                     .as("some topics were recreated and some were not")

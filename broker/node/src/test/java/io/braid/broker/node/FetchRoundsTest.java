@@ -1,5 +1,7 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -7,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -112,10 +113,11 @@ class FetchRoundsTest {
                 aborting.abortTransaction();
             }
             // The aborted record makes the reader scan ahead and send a skip batch.
-            FetchResponseData skipped;
-            do {
-                skipped = connection.call(ApiKeys.FETCH, BY_ID, request(0, 0, filler.at(0), view.at(end)));
-            } while (view.batchesIn(skipped).isEmpty());
+            FetchResponseData skipped = awaitLong("the view sends a skip batch")
+                    .until(
+                            () -> connection.<FetchResponseData>call(
+                                    ApiKeys.FETCH, BY_ID, request(0, 0, filler.at(0), view.at(end))),
+                            response -> !view.batchesIn(response).isEmpty());
             assertThat(view.batchesIn(skipped)).containsExactly(0);
             int session = skipped.sessionId();
 
@@ -149,15 +151,12 @@ class FetchRoundsTest {
                 .get();
 
         try (RawConnection connection = new RawConnection(node)) {
-            long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-            while (keys(connection, source).size() != 2) {
-                Thread.sleep(20);
-            }
+            awaitLong("the source topic is compacted")
+                    .until(() -> keys(connection, source).size() == 2);
 
-            List<Integer> shown = keys(connection, view);
-            while (shown.isEmpty() && System.nanoTime() < deadlineNs) {
-                shown = keys(connection, view); // empty if the set of segments changes during the read
-            }
+            // A response is empty if the set of segments changes during the read.
+            List<Integer> shown =
+                    await("the view returns records").until(() -> keys(connection, view), keys -> !keys.isEmpty());
             assertThat(shown).containsExactly(2, 1);
         }
     }

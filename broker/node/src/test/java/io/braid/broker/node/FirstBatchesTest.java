@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.protocol.records.BatchHeader;
@@ -138,11 +139,9 @@ class FirstBatchesTest {
         alterProducerExpiration(AlterConfigOp.OpType.SET);
         try {
             TopicPartition partition = new TopicPartition("expiring", 0);
-            ThreeNodes.await("the expiration of the producer", () -> admin.describeProducers(List.of(partition))
+            await("the producer has expired").until(() -> admin.describeProducers(List.of(partition))
                     .partitionResult(partition)
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join()
+                    .get()
                     .activeProducers()
                     .isEmpty());
         } finally {

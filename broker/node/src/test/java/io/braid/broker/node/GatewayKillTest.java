@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -99,13 +100,14 @@ class GatewayKillTest {
                 long killedNs = System.nanoTime();
                 cluster.take(victim).kill();
                 long pauseMs = (records.awaitEveryPartition() - killedNs) / 1_000_000;
-                System.out.println("writes through a gateway resumed after kill -9 of " + victim + ", in ms: " + pauseMs);
+                System.out.println(
+                        "writes through a gateway resumed after kill -9 of " + victim + ", in ms: " + pauseMs);
                 cluster.start(victim);
                 cluster.awaitInSync(TOPIC, 3);
                 records.awaitAcks(records.acks() + 2_000);
             }
             records.finish();
-            ThreeNodes.await("all records are consumed", () -> read.get() >= records.acks() || !failed.isEmpty());
+            await("all records are consumed").until(() -> read.get() >= records.acks() || !failed.isEmpty());
             stop.set(true);
             consumer.join();
             assertThat(failed).isEmpty();

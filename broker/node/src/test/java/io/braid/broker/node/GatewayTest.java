@@ -278,7 +278,9 @@ class GatewayTest {
         }
         try (Connection gateway = new Connection(cluster.gateway(3), OperatorApis.CATALOG)) {
             DescribeShardsResponse shards = gateway.ask(new DescribeShardsRequest(""), DescribeShardsResponse.class);
-            assertThat(shards.listener()).as("the listener for connecting to other brokers").isEmpty();
+            assertThat(shards.listener())
+                    .as("the listener for connecting to other brokers")
+                    .isEmpty();
             assertThat(shards.image().brokers()).hasSize(3);
             for (int broker = 1; broker <= 3; broker++) {
                 ShardStatsResponse stats = gateway.ask(new ShardStatsRequest(broker), ShardStatsResponse.class);

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.protocol.ApiCatalog;
@@ -104,27 +105,29 @@ class GroupAtScaleTest {
     }
 
     /** Waits for the coordinator. The first FindCoordinator request creates the offsets topic. */
-    private void awaitCoordinator() throws Exception {
-        short error;
-        do {
-            FindCoordinatorResponseData answer = (FindCoordinatorResponseData) send(
-                    ApiKeys.FIND_COORDINATOR,
-                    FIND_COORDINATOR_VERSION,
-                    new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g")));
-            error = answer.coordinators().get(0).errorCode();
-        } while (error == Errors.COORDINATOR_NOT_AVAILABLE.code());
-        assertThat(Errors.forCode(error)).isEqualTo(Errors.NONE);
+    private void awaitCoordinator() {
+        Errors error = awaitLong("the coordinator is available")
+                .until(
+                        () -> {
+                            FindCoordinatorResponseData answer = (FindCoordinatorResponseData) send(
+                                    ApiKeys.FIND_COORDINATOR,
+                                    FIND_COORDINATOR_VERSION,
+                                    new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g")));
+                            return Errors.forCode(answer.coordinators().get(0).errorCode());
+                        },
+                        result -> result != Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error).isEqualTo(Errors.NONE);
     }
 
     private void join(Member member) throws Exception {
-        ConsumerGroupHeartbeatResponseData answer;
-        do {
-            answer = heartbeat(request(member)
-                    .setSubscribedTopicNames(List.of("big"))
-                    .setRebalanceTimeoutMs(60_000)
-                    .setTopicPartitions(List.of()));
-        } while (answer.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code()
-                || answer.errorCode() == Errors.NOT_COORDINATOR.code());
+        ConsumerGroupHeartbeatResponseData answer = awaitLong("the coordinator has loaded")
+                .until(
+                        () -> heartbeat(request(member)
+                                .setSubscribedTopicNames(List.of("big"))
+                                .setRebalanceTimeoutMs(60_000)
+                                .setTopicPartitions(List.of())),
+                        reply -> reply.errorCode() != Errors.COORDINATOR_LOAD_IN_PROGRESS.code()
+                                && reply.errorCode() != Errors.NOT_COORDINATOR.code());
         take(member, answer);
     }
 
@@ -163,7 +166,9 @@ class GroupAtScaleTest {
     private static boolean settled(List<Member> members) {
         BitSet all = new BitSet();
         for (Member member : members) {
-            assertThat(member.owned.intersects(all)).as("a partition has two owners").isFalse();
+            assertThat(member.owned.intersects(all))
+                    .as("a partition has two owners")
+                    .isFalse();
             all.or(member.owned);
         }
         return all.cardinality() == PARTITIONS

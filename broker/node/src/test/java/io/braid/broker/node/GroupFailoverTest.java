@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -77,18 +78,17 @@ class GroupFailoverTest {
 
     /** Polls until the consumer owns the partition and its offset commit succeeds. */
     private static void commit(KafkaConsumer<byte[], byte[]> consumer, long offset) {
-        long end = System.nanoTime() + 60_000_000_000L;
-        while (true) {
-            assertThat(System.nanoTime()).as("committed %s in time", offset).isLessThan(end);
+        await("offset " + offset + " is committed").until(() -> {
             consumer.poll(Duration.ofMillis(50));
-            if (consumer.assignment().contains(TP)) {
-                try {
-                    consumer.commitSync(Map.of(TP, new OffsetAndMetadata(offset)), Duration.ofSeconds(5));
-                    return;
-                } catch (CommitFailedException | RetriableException e) {
-                    // The coordinator is moving; retry.
-                }
+            if (!consumer.assignment().contains(TP)) {
+                return false;
             }
-        }
+            try {
+                consumer.commitSync(Map.of(TP, new OffsetAndMetadata(offset)), Duration.ofSeconds(5));
+                return true;
+            } catch (CommitFailedException | RetriableException e) {
+                return false; // the coordinator is moving
+            }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -133,21 +134,17 @@ class GroupKillTest {
     }
 
     /** Waits until every group has committed for every partition and has completed another round of commits. */
-    private void awaitCommits() throws InterruptedException {
+    private void awaitCommits() {
         Map<String, Long> from = new HashMap<>();
         commits.forEach((group, count) -> from.put(group, count.get()));
-        long end = System.nanoTime() + 120_000_000_000L;
-        boolean enough = false;
-        while (!enough) {
-            assertThat(System.nanoTime()).as("groups go on: %s", commits).isLessThan(end);
+        await("every group has committed again, starting from " + from).until(() -> {
             assertThat(failed).isEmpty();
-            Thread.sleep(50);
-            enough = commits.size() == GROUPS
+            return commits.size() == GROUPS
                     && acknowledged.size() == GROUPS * PARTITIONS
                     && commits.entrySet().stream()
                             .allMatch(one ->
                                     one.getValue().get() >= from.getOrDefault(one.getKey(), 0L) + COMMITS_A_ROUND);
-        }
+        });
     }
 
     private static void check(Admin admin, Map<String, Long> before) throws Exception {

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -53,18 +55,21 @@ class GroupLagTest {
     }
 
     /** Waits until a node reports the lag, which is updated every 10 s. */
-    private static double awaitLag(TestCluster<TestNode> cluster) throws Exception {
-        long endNs = System.nanoTime() + 60_000_000_000L;
-        while (System.nanoTime() < endNs) {
-            for (int id = 1; id <= 3; id++) {
-                OptionalDouble shown = lag(cluster.node(id));
-                if (shown.isPresent()) {
-                    return shown.getAsDouble();
-                }
+    private static double awaitLag(TestCluster<TestNode> cluster) {
+        return await("a node reports the lag")
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> lagOnAnyNode(cluster), OptionalDouble::isPresent)
+                .getAsDouble();
+    }
+
+    private static OptionalDouble lagOnAnyNode(TestCluster<TestNode> cluster) throws IOException, InterruptedException {
+        for (int id = 1; id <= 3; id++) {
+            OptionalDouble lag = lag(cluster.node(id));
+            if (lag.isPresent()) {
+                return lag;
             }
-            Thread.sleep(100);
         }
-        throw new AssertionError("no node shows the lag");
+        return OptionalDouble.empty();
     }
 
     private static OptionalDouble lag(TestNode node) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ class GroupsTest {
                 one.subscribe(List.of("t"));
                 two.subscribe(List.of("t"));
                 pollUntil(
+                        "both members have 2 partitions",
                         List.of(one, two),
                         () -> one.assignment().size() == 2 && two.assignment().size() == 2);
                 Set<TopicPartition> both = new HashSet<>(one.assignment());
@@ -51,7 +53,10 @@ class GroupsTest {
                 commitAll(one, 7);
                 commitAll(two, 7);
                 two.close(CloseOptions.timeout(Duration.ofSeconds(5)));
-                pollUntil(List.of(one), () -> one.assignment().size() == 4);
+                pollUntil(
+                        "the remaining member has all partitions",
+                        List.of(one),
+                        () -> one.assignment().size() == 4);
             }
         }
         try (TestNode node = TestNode.start(data, QUICK);
@@ -64,10 +69,10 @@ class GroupsTest {
                     .isEqualTo(7));
             again.subscribe(List.of("t"));
             List<Long> seen = new ArrayList<>();
-            long end = System.nanoTime() + 60_000_000_000L;
-            while (seen.size() < 12 && System.nanoTime() < end) {
+            await("the uncommitted records are consumed").until(() -> {
                 again.poll(Duration.ofMillis(50)).forEach(record -> seen.add(record.offset()));
-            }
+                return seen.size() >= 12;
+            });
             assertThat(seen).hasSize(12).allSatisfy(offset -> assertThat(offset).isBetween(7L, 9L));
         }
     }
@@ -81,7 +86,8 @@ class GroupsTest {
             TopicPartition tp = new TopicPartition("t", 0);
             try (KafkaConsumer<byte[], byte[]> one = member(node, "classic", "g")) {
                 one.subscribe(List.of("t"));
-                pollUntil(List.of(one), () -> !one.assignment().isEmpty());
+                pollUntil("the member has an assignment", List.of(one), () -> !one.assignment()
+                        .isEmpty());
                 one.commitSync(Map.of(tp, new OffsetAndMetadata(5, "five")));
                 var described = admin.describeConsumerGroups(List.of("g"))
                         .all()
@@ -160,11 +166,11 @@ class GroupsTest {
         consumer.commitSync(offsets);
     }
 
-    private static void pollUntil(List<KafkaConsumer<byte[], byte[]>> consumers, BooleanSupplier condition) {
-        long end = System.nanoTime() + 60_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
+    private static void pollUntil(
+            String description, List<KafkaConsumer<byte[], byte[]>> consumers, BooleanSupplier condition) {
+        await(description).until(() -> {
             consumers.forEach(consumer -> consumer.poll(Duration.ofMillis(20)));
-        }
+            return condition.getAsBoolean();
+        });
     }
 }

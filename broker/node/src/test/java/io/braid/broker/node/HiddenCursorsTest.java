@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -148,11 +149,14 @@ class HiddenCursorsTest {
             for (String id : ids()) {
                 InitProducerIdRequestData request =
                         new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(60_000);
-                InitProducerIdResponseData response = producer.call(ApiKeys.INIT_PRODUCER_ID, 1, request);
-                while (response.errorCode() != 0) {
-                    assertThat(Errors.forCode(response.errorCode()).exception()).isInstanceOf(RetriableException.class);
-                    response = producer.call(ApiKeys.INIT_PRODUCER_ID, 1, request);
-                }
+                awaitLong("the producer " + id + " is initialized").until(() -> {
+                    InitProducerIdResponseData response = producer.call(ApiKeys.INIT_PRODUCER_ID, 1, request);
+                    if (response.errorCode() != 0) {
+                        assertThat(Errors.forCode(response.errorCode()).exception())
+                                .isInstanceOf(RetriableException.class);
+                    }
+                    return response.errorCode() == 0;
+                });
             }
         }
 

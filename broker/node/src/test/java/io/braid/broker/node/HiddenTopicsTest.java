@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -75,26 +76,31 @@ class HiddenTopicsTest {
                 } else {
                     consumer.subscribe(Pattern.compile(".*-[ab]"));
                 }
-                await(consumer, Set.of("open-a"));
-                assertThat(given(admin)).as("the assignment, including topic ids that the client cannot resolve").containsExactly("open-a");
+                awaitAssignment(consumer, Set.of("open-a"));
+                assertThat(given(admin))
+                        .as("the assignment, including topic ids that the client cannot resolve")
+                        .containsExactly("open-a");
                 assertThat(consumer.listTopics()).containsOnlyKeys("open-a");
 
                 allow(admin, ResourceType.TOPIC, "shut-b");
-                await(consumer, Set.of("open-a", "shut-b"));
+                awaitAssignment(consumer, Set.of("open-a", "shut-b"));
             }
         }
     }
 
     /** Waits until the consumer is assigned exactly these topics. It must never be assigned any other. */
-    private static void await(KafkaConsumer<byte[], byte[]> consumer, Set<String> topics) {
-        long startNs = System.nanoTime();
-        Set<String> has = Set.of();
-        while (!has.equals(topics)) {
-            assertThat(System.nanoTime() - startNs).as("has %s", has).isLessThan(TimeUnit.SECONDS.toNanos(60));
-            consumer.poll(Duration.ofMillis(50));
-            has = consumer.assignment().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-            assertThat(topics).containsAll(has);
-        }
+    private static void awaitAssignment(KafkaConsumer<byte[], byte[]> consumer, Set<String> topics) {
+        await("the consumer is assigned " + topics)
+                .until(
+                        () -> {
+                            consumer.poll(Duration.ofMillis(50));
+                            Set<String> assigned = consumer.assignment().stream()
+                                    .map(TopicPartition::topic)
+                                    .collect(Collectors.toSet());
+                            assertThat(topics).containsAll(assigned);
+                            return assigned;
+                        },
+                        topics::equals);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -65,15 +66,13 @@ class HttpClusterTest {
             int gone = cluster.leader("t");
             HttpCalls left = nodes.get(gone % 3);
             try (FollowedRecords reader = new FollowedRecords(left, "/v1/topics/t/records?partition=0")) {
-                while (reader.records().size() < 3) {
-                    Thread.sleep(10);
-                }
+                awaitLong("the stream has delivered 3 records")
+                        .until(() -> reader.records().size() >= 3);
                 cluster.take(gone).close();
                 Reply written = left.post("/v1/topics/t/records", "{'partition': 0, 'value': 2}", "if-match", "3");
                 assertThat(written.status()).as(written.text()).isEqualTo(200);
-                while (reader.records().size() < 4) {
-                    Thread.sleep(10);
-                }
+                awaitLong("the stream has delivered the new record")
+                        .until(() -> reader.records().size() >= 4);
                 assertThat(reader.records()).hasSize(4);
             }
         }
@@ -91,9 +90,9 @@ class HttpClusterTest {
                         .status())
                 .isEqualTo(200);
         for (HttpCalls node : nodes) {
-            while (node.get("/v1/groups/g").json().path("lag").asInt() != PARTITIONS) {
-                Thread.sleep(10); // the lag of a view is omitted if counting takes too long
-            }
+            // The lag of a view is omitted if counting takes too long.
+            awaitLong("the node reports the lag")
+                    .until(() -> node.get("/v1/groups/g").json().path("lag").asInt() == PARTITIONS);
             assertThat(node.get("/v1/groups/g").json().get("partitions").findValues("lag"))
                     .allMatch(lag -> lag.asInt() <= PARTITIONS);
             List<JsonNode> counts =

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -393,15 +394,12 @@ class HttpInterfaceTest {
         create("followed", 2);
         try (FollowedRecords all = new FollowedRecords(http, "/v1/topics/followed/records?from=latest");
                 FollowedRecords some = new FollowedRecords(http, "/v1/topics/followed/records?key=b*")) {
-            while (!all.begun()) {
-                Thread.sleep(5);
-            }
+            awaitLong("the stream has started").until(all::begun);
             http.post(
                     "/v1/topics/followed/records",
                     "{'records': [{'key': 'a', 'value': 1}, {'key': 'b', 'value': 2}, {'key': 'bc', 'value': null}]}");
-            while (all.records().size() < 3 || some.records().size() < 2) {
-                Thread.sleep(5);
-            }
+            awaitLong("both streams have delivered their records")
+                    .until(() -> all.records().size() >= 3 && some.records().size() >= 2);
             assertThat(texts(JSON.valueToTree(all.records()), "key")).containsExactlyInAnyOrder("a", "b", "bc");
             assertThat(texts(JSON.valueToTree(some.records()), "key")).containsExactlyInAnyOrder("b", "bc");
         }
@@ -434,11 +432,16 @@ class HttpInterfaceTest {
         http.post(
                 "/v1/topics/wide.one/records",
                 "{'records': [{'partition': 3, 'value': 1}, {'partition': 44999, 'value': 1}]}");
-        JsonNode level;
-        do {
-            level = http.get("/v1/topics?prefix=wide&separator=.").json().at("/levels/0");
-            assertThat(level.get("partitions").asInt()).isEqualTo(45_000);
-        } while (!level.has("records"));
+        JsonNode level = awaitLong("the records are counted")
+                .until(
+                        () -> {
+                            JsonNode first = http.get("/v1/topics?prefix=wide&separator=.")
+                                    .json()
+                                    .at("/levels/0");
+                            assertThat(first.get("partitions").asInt()).isEqualTo(45_000);
+                            return first;
+                        },
+                        first -> first.has("records"));
         assertThat(level.get("records").asInt()).isEqualTo(2);
 
         assertThat(http.get("/v1/topics/wide.one/records").status()).isEqualTo(400);

@@ -1,5 +1,7 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.FAST_POLL;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -52,9 +54,7 @@ class HttpKillTest {
                     node = node.isAlive() ? node : NodeProcess.startWithHeap("256m", data, "admin.listener", address);
                 }
             }
-            while (reader.records().size() < EVENTS) {
-                Thread.sleep(20);
-            }
+            awaitLong("all events are delivered").until(() -> reader.records().size() >= EVENTS);
             List<Integer> expected = new ArrayList<>();
             List<Integer> read = new ArrayList<>();
             for (int i = 0; i < EVENTS; i++) {
@@ -70,10 +70,10 @@ class HttpKillTest {
     }
 
     private static void killOnce(NodeProcess node, FollowedRecords reader, int seen) {
+        awaitLong(seen + " events are delivered")
+                .pollInterval(FAST_POLL)
+                .until(() -> reader.records().size() >= seen);
         try {
-            while (reader.records().size() < seen) {
-                Thread.sleep(5);
-            }
             node.kill();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package io.braid.broker.node;
 import static io.braid.broker.node.Limit.Kind.INPUT;
 import static io.braid.broker.node.Limit.Kind.RESPONSE;
 import static io.braid.broker.node.Limit.Kind.SHARED;
+import static io.braid.broker.node.Waits.awaitLong;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -473,25 +474,26 @@ class HttpLimitsTest {
     }
 
     /** Retries while the node still counts connections that an earlier test has closed. */
-    private static Reply whenAdmitted(Callable<Reply> request) throws Exception {
-        Reply reply;
-        do {
-            reply = request.call();
-        } while (reply.status() == 429 || reply.status() == 503);
-        return reply;
+    private static Reply whenAdmitted(Callable<Reply> request) {
+        return awaitLong("the request is admitted")
+                .until(request, reply -> reply.status() != 429 && reply.status() != 503);
     }
 
     /** Retries in the same way for a request that stays in flight. */
-    private Socket admitted(String request) throws IOException {
-        while (true) {
-            Socket socket = send(request);
-            String response = readHead(socket);
-            if (!response.startsWith("HTTP/1.1 429 ") && !response.startsWith("HTTP/1.1 503 ")) {
-                assertThat(response).containsPattern("^HTTP/1.1 [12]00 ");
-                return socket;
-            }
-            socket.close();
-        }
+    private Socket admitted(String request) {
+        return awaitLong("the request is admitted")
+                .until(
+                        () -> {
+                            Socket socket = send(request);
+                            String response = readHead(socket);
+                            if (response.startsWith("HTTP/1.1 429 ") || response.startsWith("HTTP/1.1 503 ")) {
+                                socket.close();
+                            } else {
+                                assertThat(response).containsPattern("^HTTP/1.1 [12]00 ");
+                            }
+                            return socket;
+                        },
+                        socket -> !socket.isClosed());
     }
 
     /** Keeps a number of requests in flight, and checks that the node rejects one more. */

@@ -1,5 +1,7 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.FAST_POLL;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,9 +47,9 @@ class HttpRaceTest {
                 HttpCalls second = new HttpCalls(cluster.gateway(leader % 3 + 1)); // this node is not killed
                 writers.add(CompletableFuture.runAsync(() -> write(name, first, second)));
             }
-            while (winners.size() < PLACES / 3) {
-                Thread.sleep(5);
-            }
+            awaitLong("a third of the offsets are written")
+                    .pollInterval(FAST_POLL)
+                    .until(() -> winners.size() >= PLACES / 3);
             cluster.take(leader).kill();
             writers.forEach(CompletableFuture::join);
 

@@ -1,6 +1,7 @@
 package io.braid.broker.node;
 
 import static io.braid.broker.node.Limit.Kind.INPUT;
+import static io.braid.broker.node.Waits.awaitLong;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +18,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -208,9 +210,9 @@ class InputLimitsTest {
                 .endsWith(" key=" + LARGER_THAN_THE_HEAP + " braid.topic=large.keys braid.partition=0 braid.offset=0");
 
         // The last record supersedes the second, so the cleaner must rewrite the batch with the large key.
-        while (BatchHeader.count(fetchFirstBatch("compacted"), 0) == 3) {
-            Thread.sleep(50);
-        }
+        awaitLong("the batch is compacted")
+                .pollInterval(Duration.ofMillis(50))
+                .until(() -> BatchHeader.count(fetchFirstBatch("compacted"), 0) != 3);
         assertThat(fetch("compacted")).containsExactly("0 key=" + LARGER_THAN_THE_HEAP, "2 key=1");
     }
 
@@ -251,11 +253,15 @@ class InputLimitsTest {
                     .setRebalanceTimeoutMs(1000)
                     .setTopicPartitions(List.of())
                     .setSubscribedTopicRegex(regex);
-            ConsumerGroupHeartbeatResponseData joined;
-            do {
-                client.call(ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("group"));
-                joined = client.call(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, join);
-            } while (isRetriable(joined.errorCode()));
+            ConsumerGroupHeartbeatResponseData joined = awaitLong("the coordinator is available")
+                    .until(
+                            () -> {
+                                client.call(
+                                        ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("group"));
+                                return client.<ConsumerGroupHeartbeatResponseData>call(
+                                        ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, join);
+                            },
+                            response -> !isRetriable(response.errorCode()));
             assertThat(Errors.forCode(joined.errorCode())).isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
             assertThat(joined.errorMessage()).contains(reason);
         }
@@ -311,16 +317,17 @@ class InputLimitsTest {
                         .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
                                 .setRecords(MemoryRecords.readableRecords(batch)))));
         try (RawConnection client = new RawConnection(node.port())) {
-            PartitionProduceResponse result;
-            do {
-                ProduceResponseData response = client.call(ApiKeys.PRODUCE, 11, request);
-                result = response.responses()
-                        .iterator()
-                        .next()
-                        .partitionResponses()
-                        .get(0);
-            } while (isRetriable(result.errorCode()));
-            return result;
+            return awaitLong("the partition has a leader")
+                    .until(
+                            () -> {
+                                ProduceResponseData response = client.call(ApiKeys.PRODUCE, 11, request);
+                                return response.responses()
+                                        .iterator()
+                                        .next()
+                                        .partitionResponses()
+                                        .get(0);
+                            },
+                            result -> !isRetriable(result.errorCode()));
         }
     }
 
@@ -332,17 +339,22 @@ class InputLimitsTest {
                         .setTopic(topic)
                         .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20)))));
         try (RawConnection client = new RawConnection(node.port())) {
-            while (true) {
-                FetchResponseData response = client.call(ApiKeys.FETCH, 12, request);
-                FetchResponseData.PartitionData partition =
-                        response.responses().get(0).partitions().get(0);
-                assertThat(Errors.forCode(partition.errorCode()))
-                        .isIn(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                if (partition.records() instanceof MemoryRecords records && records.sizeInBytes() > 0) {
-                    records.batchIterator().next().ensureValid();
-                    return records.buffer().slice();
-                }
-            }
+            MemoryRecords records = (MemoryRecords) awaitLong("a batch of " + topic + " is fetched")
+                    .until(
+                            () -> {
+                                FetchResponseData response = client.call(ApiKeys.FETCH, 12, request);
+                                FetchResponseData.PartitionData partition =
+                                        response.responses().get(0).partitions().get(0);
+                                assertThat(Errors.forCode(partition.errorCode()))
+                                        .isIn(
+                                                Errors.NONE,
+                                                Errors.NOT_LEADER_OR_FOLLOWER,
+                                                Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                                return partition.records();
+                            },
+                            fetched -> fetched instanceof MemoryRecords && fetched.sizeInBytes() > 0);
+            records.batchIterator().next().ensureValid();
+            return records.buffer().slice();
         }
     }
 

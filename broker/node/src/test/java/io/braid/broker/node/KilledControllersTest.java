@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -55,19 +56,23 @@ class KilledControllersTest {
 
                 long began = System.nanoTime();
                 nodes.get(follower).kill();
-                ThreeNodes.await("the killed broker leads no partition", () -> leaders(admin).noneMatch(p -> leads(p, follower)));
+                await("the killed broker leads no partition")
+                        .until(() -> leaders(admin).noneMatch(p -> leads(p, follower)));
                 LOG.info("killed broker lost its leaderships ms={}", (System.nanoTime() - began) / 1_000_000);
                 nodes.put(follower, restarted(named, follower, ports));
-                ThreeNodes.await("the restarted broker is an observer", () -> observers(admin) == 3);
+                await("the restarted broker is an observer").until(() -> observers(admin) == 3);
 
                 began = System.nanoTime();
                 nodes.get(leader).kill();
                 admin.createTopics(List.of(new NewTopic("after", 1, (short) 1)))
                         .all()
                         .get();
-                LOG.info("metadata changed after the active controller was killed ms={}", (System.nanoTime() - began) / 1_000_000);
+                LOG.info(
+                        "metadata changed after the active controller was killed ms={}",
+                        (System.nanoTime() - began) / 1_000_000);
                 assertThat(leader(admin)).isNotEqualTo(leader);
-                ThreeNodes.await("the killed controller leads no partition", () -> leaders(admin).noneMatch(p -> leads(p, leader)));
+                await("the killed controller leads no partition")
+                        .until(() -> leaders(admin).noneMatch(p -> leads(p, leader)));
                 LOG.info("killed controller lost its shard leaderships ms={}", (System.nanoTime() - began) / 1_000_000);
             }
         } finally {

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -111,11 +112,11 @@ class LittleMemoryTest {
     }
 
     /** Waits until the new topic's shard has a leader. Until then, writes fail with a retriable error. */
-    private static void awaitLeader(int port, int partition) throws IOException, InterruptedException {
+    private static void awaitLeader(int port, int partition) throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
-            while (errorOf(connection.call(ApiKeys.PRODUCE, PRODUCE_VERSION, produce(partition, 1))) != 0) {
-                Thread.sleep(50);
-            }
+            awaitLong("partition " + partition + " accepts writes")
+                    .until(() ->
+                            errorOf(connection.call(ApiKeys.PRODUCE, PRODUCE_VERSION, produce(partition, 1))) == 0);
         }
     }
 

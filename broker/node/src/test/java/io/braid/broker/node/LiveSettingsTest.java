@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -55,10 +56,10 @@ class LiveSettingsTest {
             assertThat(refuses(node)).isFalse();
 
             alter(admin, ALL_BROKERS, OpType.SET, "max.connections.per.ip.overrides", "localhost:1");
-            ThreeNodes.await("the node rejects a connection", () -> refuses(node));
+            await("the node rejects a connection").until(() -> refuses(node));
 
             alter(admin, ALL_BROKERS, OpType.DELETE, "max.connections.per.ip.overrides", "");
-            ThreeNodes.await("a connection", () -> !refuses(node));
+            await("the node accepts a connection").until(() -> !refuses(node));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
@@ -68,10 +69,8 @@ class MeasuredNodeTest {
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(List.of(PARTITION));
             consumer.seekToBeginning(List.of(PARTITION));
-            long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-            while (consumer.poll(Duration.ofMillis(200)).isEmpty()) {
-                assertThat(System.nanoTime()).as("nothing was read").isLessThan(deadline);
-            }
+            await("a record is consumed")
+                    .until(() -> !consumer.poll(Duration.ofMillis(200)).isEmpty());
         }
     }
 

@@ -2,6 +2,7 @@ package io.braid.broker.node;
 
 import static io.braid.broker.node.Limit.Kind.INPUT;
 import static io.braid.broker.node.Limit.Kind.STATE;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -253,12 +255,13 @@ class MetadataLimitsTest {
             List<NewTopic> more = IntStream.range(0, 2_000)
                     .mapToObj(i -> topic("more-" + i, 1))
                     .toList();
-            Throwable failure;
-            do { // until the broker has counted the partitions
-                failure = catchThrowable(() -> client.createTopics(more, new CreateTopicsOptions().validateOnly(true))
-                        .all()
-                        .get());
-            } while (failure == null);
+            Throwable failure = awaitLong("the broker has counted the partitions")
+                    .until(
+                            () -> catchThrowable(
+                                    () -> client.createTopics(more, new CreateTopicsOptions().validateOnly(true))
+                                            .all()
+                                            .get()),
+                            Objects::nonNull);
 
             assertThat(failure)
                     .hasCauseInstanceOf(PolicyViolationException.class)
@@ -310,10 +313,10 @@ class MetadataLimitsTest {
                 new AccessControlEntry(principal, host, AclOperation.WRITE, AclPermissionType.DENY));
     }
 
-    private static void awaitWrite(RawConnection connection, String topic) throws Exception {
-        while (write(connection, topic, 0, 1).get(0).errorCode() != 0) {
-            Thread.sleep(50);
-        }
+    private static void awaitWrite(RawConnection connection, String topic) {
+        awaitLong(topic + " accepts writes")
+                .pollInterval(Duration.ofMillis(50))
+                .until(() -> write(connection, topic, 0, 1).get(0).errorCode() == 0);
     }
 
     private static List<PartitionProduceResponse> write(RawConnection connection, String topic, int from, int count)

@@ -1,6 +1,7 @@
 package io.braid.broker.node;
 
 import static io.braid.broker.node.ThreeNodes.freePort;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -222,10 +223,9 @@ class NodeTest {
                         "127.0.0.1:" + brokers))
                 .isInstanceOf(NodeStartException.class));
         start.start();
-        while (!isOpen(brokers)) {
-            assertThat(start.isAlive()).isTrue();
-            Thread.sleep(20);
-        }
+        awaitLong("the inter-broker port is open")
+                .failFast("the start has ended", () -> !start.isAlive())
+                .until(() -> isOpen(brokers));
         // The node waits for a controller that does not exist.
         assertThat(isOpen(clients)).isFalse();
         assertThatThrownBy(() -> new ServerSocket(clients, 1, InetAddress.getLoopbackAddress()))
@@ -259,11 +259,11 @@ class NodeTest {
             Thread starting = new Thread(() ->
                     refused.complete(catchThrowable(() -> TestNode.start(data, "controller.quorum.voters", voters))));
             starting.start();
-            while (Arrays.stream(starting.getStackTrace())
-                    .noneMatch(frame -> frame.getClassName().endsWith("QuorumBootstrap"))) {
-                assertThat(refused).isNotDone();
-                Thread.sleep(1);
-            }
+            awaitLong("the node waits for the other controllers")
+                    .pollInterval(Duration.ofMillis(1))
+                    .failFast(() -> assertThat(refused).isNotDone())
+                    .until(() -> Arrays.stream(starting.getStackTrace())
+                            .anyMatch(frame -> frame.getClassName().endsWith("QuorumBootstrap")));
             starting.interrupt();
             assertThat(refused.get(60, TimeUnit.SECONDS)).hasMessageContaining("interrupted");
         }

@@ -1,17 +1,21 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.FAST_POLL;
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -121,39 +125,28 @@ public final class NumberedRecords implements AutoCloseable {
                 .sum();
     }
 
-    public void awaitAcks(long count) throws InterruptedException {
-        while (acks.get() < count) {
-            assertThat(failed).isEmpty();
-            Thread.sleep(5);
-        }
+    public void awaitAcks(long count) {
+        awaitLong(count + " records are acknowledged")
+                .pollInterval(FAST_POLL)
+                .failFast(() -> assertThat(failed).isEmpty())
+                .until(() -> acks.get() >= count);
     }
 
     /**
      * Waits until every partition has acknowledged a record sent after this call. Returns the time at which the last
      * partition did so.
      */
-    long awaitEveryPartition() throws InterruptedException {
+    long awaitEveryPartition() {
         long fromNumber = sent;
         long fromNs = System.nanoTime();
-        while (true) {
-            long[] first = new long[partitions];
-            for (Acked a : acked) {
-                if (a.number() > fromNumber && (first[a.partition()] == 0 || a.atNs() - first[a.partition()] < 0)) {
-                    first[a.partition()] = a.atNs();
-                }
-            }
-            long last = fromNs;
-            boolean all = true;
-            for (long at : first) {
-                all &= at != 0;
-                last = at - last > 0 ? at : last;
-            }
-            if (all) {
-                return last;
-            }
-            assertThat(failed).isEmpty();
-            Thread.sleep(20);
-        }
+        Map<Integer, Long> firstAckNs = awaitLong("every partition has acknowledged a new record")
+                .failFast(() -> assertThat(failed).isEmpty())
+                .until(
+                        () -> acked.stream()
+                                .filter(a -> a.number() > fromNumber)
+                                .collect(Collectors.toMap(Acked::partition, a -> a.atNs() - fromNs, Math::min)),
+                        first -> first.size() == partitions);
+        return fromNs + Math.max(0, Collections.max(firstAckNs.values()));
     }
 
     /** Stops sending and waits for the records in flight. */

@@ -123,7 +123,9 @@ class PowerCutTest {
             while (left > 0) {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofSeconds(1))) {
                     List<Long> of = numbers.get(r.partition());
-                    assertThat(r.offset()).as("no offset gap in partition %d", r.partition()).isEqualTo(of.size());
+                    assertThat(r.offset())
+                            .as("no offset gap in partition %d", r.partition())
+                            .isEqualTo(of.size());
                     of.add(ByteBuffer.wrap(r.value()).getLong());
                     left--;
                 }

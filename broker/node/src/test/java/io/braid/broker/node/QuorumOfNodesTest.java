@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,14 +36,15 @@ class QuorumOfNodesTest {
             admin.createTopics(List.of(new NewTopic("before", 60, (short) 3)))
                     .all()
                     .get();
-            ThreeNodes.await("all brokers are observers", () -> quorum(admin).observers().size() == 3);
+            await("all brokers are observers")
+                    .until(() -> quorum(admin).observers().size() == 3);
             QuorumInfo quorum = quorum(admin);
             assertThat(quorum.voters()).hasSize(3).allMatch(v -> v.logEndOffset() > 0);
             assertThat(quorum.highWatermark()).isPositive();
 
             int gone = quorum.leaderId();
             nodes.stop(gone);
-            ThreeNodes.await("another controller is elected", () -> quorum(admin).leaderId() != gone);
+            await("another controller is elected").until(() -> quorum(admin).leaderId() != gone);
             admin.createTopics(List.of(new NewTopic("after", 4, (short) 2)))
                     .all()
                     .get();
@@ -50,7 +52,7 @@ class QuorumOfNodesTest {
             assertThat(before.partitions())
                     .allMatch(p -> p.leader().id() != gone && p.isr().size() == 2);
             nodes.start(gone);
-            ThreeNodes.await("the restarted broker is listed", () -> brokers(admin).equals(Set.of(1, 2, 3)));
+            await("the restarted broker is listed").until(() -> brokers(admin).equals(Set.of(1, 2, 3)));
         }
     }
 

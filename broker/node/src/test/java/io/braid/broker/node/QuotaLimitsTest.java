@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -35,6 +35,7 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,7 +96,8 @@ class QuotaLimitsTest {
         }
         // Stored bytes are summed in the background, which overlaps with the other tests.
         try (RawConnection owner = login("admin")) {
-            await(() -> result(produce(owner, "full.t", 1_000)).errorCode() == 0);
+            awaitIgnoringDisconnects("full.t accepts writes")
+                    .until(() -> result(produce(owner, "full.t", 1_000)).errorCode() == 0);
         }
         quota(Map.of("topic-prefix", "full."), "stored_bytes", 500.0);
     }
@@ -111,7 +113,7 @@ class QuotaLimitsTest {
         for (RawConnection connection : connections) {
             connection.close();
         }
-        await(() -> {
+        awaitIgnoringDisconnects("the administrator is served").until(() -> {
             try (RawConnection client = login("admin")) {
                 return result(produce(client, "free", 10)).errorCode() == 0;
             }
@@ -138,12 +140,15 @@ class QuotaLimitsTest {
             error = "The connection is closed")
     void connectionsFromOneAddress() throws Exception {
         for (int i = 0; i < MAX_PER_IP; i++) {
-            await(() -> !keep(new RawConnection(node.port(), "127.0.0.2")).isClosedByPeer());
+            awaitIgnoringDisconnects("the address may connect")
+                    .until(() ->
+                            !keep(new RawConnection(node.port(), "127.0.0.2")).isClosedByPeer());
         }
 
         assertThat(keep(new RawConnection(node.port(), "127.0.0.2")).isClosedByPeer())
                 .isTrue();
-        await(() -> !keep(new RawConnection(node.port(), "127.0.0.3")).isClosedByPeer());
+        awaitIgnoringDisconnects("another address may connect")
+                .until(() -> !keep(new RawConnection(node.port(), "127.0.0.3")).isClosedByPeer());
     }
 
     @Test
@@ -197,7 +202,8 @@ class QuotaLimitsTest {
             error = "`POLICY_VIOLATION`")
     void storedBytesOfAPrefix() throws Exception {
         RawConnection owner = connect("admin");
-        await(() -> result(produce(owner, "full.t", 10)).errorCode() == Errors.POLICY_VIOLATION.code());
+        awaitIgnoringDisconnects("the prefix is full")
+                .until(() -> result(produce(owner, "full.t", 10)).errorCode() == Errors.POLICY_VIOLATION.code());
 
         assertThat(result(produce(owner, "full.t", 10)).errorMessage())
                 .contains("may store 500 bytes", "quota stored_bytes");
@@ -298,7 +304,7 @@ class QuotaLimitsTest {
 
     /** Retries, because the node may not have noticed yet that earlier connections were closed. */
     private RawConnection connect(String user) throws Exception {
-        await(() -> connections.add(login(user)));
+        awaitIgnoringDisconnects(user + " is connected").until(() -> connections.add(login(user)));
         return connections.get(connections.size() - 1);
     }
 
@@ -317,18 +323,8 @@ class QuotaLimitsTest {
         }
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!holds(condition)) {
-            Thread.sleep(20);
-        }
-    }
-
-    private static boolean holds(Callable<Boolean> condition) throws Exception {
-        try {
-            return condition.call();
-        } catch (IOException e) {
-            return false;
-        }
+    private static ConditionFactory awaitIgnoringDisconnects(String description) {
+        return awaitLong(description).ignoreExceptionsInstanceOf(IOException.class);
     }
 
     private static ProduceResponseData produce(RawConnection connection, String topic, int bytes) throws IOException {

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,22 +9,16 @@ import io.braid.protocol.network.SharedBudget;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -50,14 +45,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -81,7 +70,7 @@ class ResponseLimitsTest {
     private static NodeProcess node;
 
     /** Closed after each test. */
-    private final List<Client> clients = new ArrayList<>();
+    private final List<FrameClient> clients = new ArrayList<>();
 
     @BeforeAll
     static void start() throws Exception {
@@ -106,7 +95,7 @@ class ResponseLimitsTest {
                 "1048576",
                 "offsets.topic.num.partitions",
                 "1");
-        try (Client admin = new Client().logIn("admin")) {
+        try (FrameClient admin = new FrameClient(node.port()).logIn("admin")) {
             CreateTopicsRequestData create = new CreateTopicsRequestData().setTimeoutMs(60_000);
             create.topics().add(topic(SMALL, 1));
             create.topics().add(topic(MEDIUM, 50_000));
@@ -114,10 +103,11 @@ class ResponseLimitsTest {
             CreateTopicsResponseData created = admin.call(create, 7);
             assertThat(created.topics()).allMatch(topic -> topic.errorCode() == 0);
             for (int i = 0; i < 100; i++) { // batches of this size are copied into memory when they are fetched
-                await(() -> produce(admin, SMALL, 1, new SimpleRecord(new byte[3500]))
-                                .get(0)
-                                .errorCode()
-                        == 0);
+                await("the topic accepts writes")
+                        .until(() -> produce(admin, SMALL, 1, new SimpleRecord(new byte[3500]))
+                                        .get(0)
+                                        .errorCode()
+                                == 0);
             }
         }
     }
@@ -133,7 +123,7 @@ class ResponseLimitsTest {
             MetadataResponseData response = connect("admin").call(metadata(SMALL), 12);
             assertThat(response.topics().find(SMALL).partitions()).hasSize(1);
         } finally {
-            for (Client client : clients) {
+            for (FrameClient client : clients) {
                 client.close();
             }
         }
@@ -148,7 +138,7 @@ class ResponseLimitsTest {
             setting = "response.buffer.percent",
             error = "`POLICY_VIOLATION` for the topics with the most partitions")
     void metadataListsWideTopicsWithoutPartitions() throws IOException {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         for (MetadataRequestData request :
                 List.of(new MetadataRequestData().setTopics(null), metadata(SMALL, WIDE, "wide-1", "wide-2"))) {
             MetadataResponseData response = tenant.call(request, 12);
@@ -187,20 +177,21 @@ class ResponseLimitsTest {
 
     @Test
     void offsetFetchOfARepeatedGroupIsRejected() throws Exception {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         tenant.call(new FindCoordinatorRequestData().setKey("group"), 3);
         var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(MEDIUM);
         IntStream.range(0, 2000).forEach(partition -> topic.partitions()
                 .add(new OffsetCommitRequestData.OffsetCommitRequestPartition().setPartitionIndex(partition)));
         OffsetCommitRequestData commit =
                 new OffsetCommitRequestData().setGroupId("group").setTopics(List.of(topic));
-        await(() -> tenant.<OffsetCommitResponseData>call(commit, 8)
-                        .topics()
-                        .get(0)
-                        .partitions()
-                        .get(0)
-                        .errorCode()
-                == 0);
+        await("the commit succeeds")
+                .until(() -> tenant.<OffsetCommitResponseData>call(commit, 8)
+                                .topics()
+                                .get(0)
+                                .partitions()
+                                .get(0)
+                                .errorCode()
+                        == 0);
         var all = new OffsetFetchRequestData.OffsetFetchRequestGroup()
                 .setGroupId("group")
                 .setTopics(null);
@@ -218,7 +209,7 @@ class ResponseLimitsTest {
 
     @Test
     void longNameInTheErrorOfEachPartitionIsRejected() throws IOException {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         String name = "x".repeat(30_000);
         List<Integer> partitions = Collections.nCopies(20_000, 0);
 
@@ -308,13 +299,13 @@ class ResponseLimitsTest {
             setting = "fetch.inflight.max.bytes",
             error = "Responses shrink to 64 KiB, and are empty on connections that do not read")
     void unreadFetchesMakeResponsesSmallButDoNotBlockOthers() throws Exception {
-        Client admin = connect("admin");
+        FrameClient admin = connect("admin");
         assertThat(fetchedBytes(admin)).isBetween(FETCH_MAX_BYTES / 2, FETCH_MAX_BYTES);
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         for (int i = 0; i < 200; i++) {
             tenant.send(fetch(SMALL, 0, 1, 0, -1), 11);
         }
-        await(() -> fetchedBytes(admin) <= 64 << 10);
+        await("fetch responses are small").until(() -> fetchedBytes(admin) <= 64 << 10);
         assertThat(fetchedBytes(admin)).isPositive();
     }
 
@@ -336,7 +327,7 @@ class ResponseLimitsTest {
         assertClosedAfter(ApiKeys.PRODUCE.id, 7, false, topics);
 
         MetadataWatchRequest watch = new MetadataWatchRequest(-1, 0, Collections.nCopies(6_000_000, "x"), List.of());
-        assertClosedAfter(WatchApi.KEY, 0, true, encode(watch, 0));
+        assertClosedAfter(WatchApi.KEY, 0, true, FrameClient.encode(watch, 0));
     }
 
     @Test
@@ -347,10 +338,10 @@ class ResponseLimitsTest {
             unit = "topics",
             error = "`INVALID_REQUEST`")
     void watchOfTooManyTopicsIsRejected() throws IOException {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         MetadataWatchRequest watch =
                 new MetadataWatchRequest(-1, 0, Collections.nCopies(WatchApi.MAX_TOPICS + 1, "x"), List.of());
-        tenant.send(WatchApi.KEY, 0, true, encode(watch, 0));
+        tenant.send(WatchApi.KEY, 0, true, FrameClient.encode(watch, 0));
         assertThat(tenant.receive(new MetadataWatchResponse(), 0, true).error()).isEqualTo(Errors.INVALID_REQUEST);
     }
 
@@ -363,25 +354,25 @@ class ResponseLimitsTest {
             setting = "response.buffer.percent",
             error = "Responses wait; a connection that blocks them for 30 s is closed")
     void unreadResponsesOfATenantLeaveMemoryForTheAdministrator() throws Exception {
-        List<Client> stalled = new ArrayList<>();
+        List<FrameClient> stalled = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             stalled.add(connect("tenant"));
             stalled.get(i).send(metadata(WIDE), 12);
         }
-        await(() -> stalled.stream().anyMatch(Client::hasInput));
+        await("a stalled connection has input").until(() -> stalled.stream().anyMatch(FrameClient::hasInput));
         MetadataResponseData response = connect("admin").call(metadata(MEDIUM), 12);
         assertThat(response.topics().find(MEDIUM).partitions()).hasSize(50_000);
 
         assertThat(stalled)
                 .as("the tenant's share holds one such response")
-                .filteredOn(Client::hasInput)
+                .filteredOn(FrameClient::hasInput)
                 .hasSize(1);
-        Client last = stalled.stream()
+        FrameClient last = stalled.stream()
                 .filter(client -> !client.hasInput())
                 .findFirst()
                 .orElseThrow();
         stalled.remove(last);
-        for (Client client : stalled) {
+        for (FrameClient client : stalled) {
             client.close();
         }
         assertThat(last.receiveFrame().length).as("a response that waited").isGreaterThan(26_000_000);
@@ -412,11 +403,11 @@ class ResponseLimitsTest {
         }
         assertThat(sent.tryAcquire(10, 1, TimeUnit.MINUTES)).isTrue();
         for (int i = 0; i < 150; i++) {
-            Client stranger = new Client();
+            FrameClient stranger = new FrameClient(node.port());
             clients.add(stranger);
             sendIncomplete(stranger, 500_000, sent);
         }
-        Client admin = connect("admin");
+        FrameClient admin = connect("admin");
         assertThat(produce(admin, MEDIUM, 1, new SimpleRecord(new byte[500_000])))
                 .hasSize(1);
     }
@@ -428,7 +419,7 @@ class ResponseLimitsTest {
             setting = "max.incremental.fetch.session.cache.slots",
             error = "The client fetches without a session")
     void tenantCannotTakeAllFetchSessions() throws IOException {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         for (int i = 0; i < SESSION_SLOTS; i++) {
             tenant.call(fetch(SMALL, 0, 1, 0, 0), 11);
         }
@@ -447,7 +438,7 @@ class ResponseLimitsTest {
             setting = "fetch.session.heap.percent",
             error = "`FETCH_SESSION_ID_NOT_FOUND`; the client fetches without a session")
     void fetchSessionThatOutgrowsItsMemoryIsEvicted() throws Exception {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         int id = openSession(tenant);
         FetchResponseData grown = tenant.call(fetch(WIDE, 5000, 5000, id, 1), 11);
         assertThat(grown.errorCode()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
@@ -461,24 +452,22 @@ class ResponseLimitsTest {
     // ---- helpers
 
     /** Retries until the node has released the sessions of earlier tests. */
-    private static int openSession(Client client) throws Exception {
-        int[] id = {0};
-        await(() -> {
-            id[0] = client.<FetchResponseData>call(fetch(WIDE, 0, 5000, 0, 0), 11)
-                    .sessionId();
-            return id[0] != 0;
-        });
-        return id[0];
+    private static int openSession(FrameClient client) {
+        return await("a fetch session is created")
+                .until(
+                        () -> client.<FetchResponseData>call(fetch(WIDE, 0, 5000, 0, 0), 11)
+                                .sessionId(),
+                        id -> id != 0);
     }
 
-    private Client connect(String user) throws IOException {
-        Client client = new Client();
+    private FrameClient connect(String user) throws IOException {
+        FrameClient client = new FrameClient(node.port());
         clients.add(client);
         return client.logIn(user);
     }
 
     private void assertClosedAfter(short key, int version, boolean flexible, ByteBuffer body) throws IOException {
-        Client tenant = connect("tenant");
+        FrameClient tenant = connect("tenant");
         tenant.send(key, version, flexible, body);
         assertThatThrownBy(tenant::receiveFrame)
                 .isInstanceOf(IOException.class)
@@ -486,14 +475,11 @@ class ResponseLimitsTest {
     }
 
     /** Sends all but the last byte of a frame, on a thread that ends when the client is closed. */
-    private static void sendIncomplete(Client client, int bytes, Semaphore sent) {
+    private static void sendIncomplete(FrameClient client, int bytes, Semaphore sent) {
         new Thread(() -> {
                     try {
-                        client.socket
-                                .getOutputStream()
-                                .write(ByteBuffer.allocate(bytes + 3)
-                                        .putInt(bytes)
-                                        .array());
+                        client.write(
+                                ByteBuffer.allocate(bytes + 3).putInt(bytes).array());
                         sent.release();
                     } catch (IOException expected) {
                         // The test has ended.
@@ -543,14 +529,14 @@ class ResponseLimitsTest {
                 .setTopics(List.of(fetched));
     }
 
-    private static int fetchedBytes(Client client) throws IOException {
+    private static int fetchedBytes(FrameClient client) throws IOException {
         FetchResponseData response = client.call(fetch(SMALL, 0, 1, 0, -1), 11);
         return response.responses().get(0).partitions().get(0).records().sizeInBytes();
     }
 
     /** Sends the same batch to the first partitions of the topic. */
     private static List<ProduceResponseData.PartitionProduceResponse> produce(
-            Client client, String topic, int partitions, SimpleRecord... records) throws IOException {
+            FrameClient client, String topic, int partitions, SimpleRecord... records) throws IOException {
         MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, records);
         var sent = new ProduceRequestData.TopicProduceData().setName(topic);
         IntStream.range(0, partitions).forEach(partition -> sent.partitionData()
@@ -564,82 +550,5 @@ class ResponseLimitsTest {
                 .iterator()
                 .next()
                 .partitionResponses();
-    }
-
-    private static ByteBuffer encode(ApiMessage message, int version) {
-        return MessageUtil.toByteBufferAccessor(message, (short) version).buffer();
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.call()) {
-            assertThat(deadlineNs - System.nanoTime()).as("time left").isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-    }
-
-    /** Sends requests that real clients would not, and reads only on demand. */
-    private static final class Client implements AutoCloseable {
-        private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
-
-        Client() throws IOException {
-            socket.setSoTimeout(60_000);
-            socket.setTcpNoDelay(true);
-        }
-
-        Client logIn(String user) throws IOException {
-            call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
-            byte[] credentials = ("\0" + user + "\0secret").getBytes(StandardCharsets.UTF_8);
-            SaslAuthenticateResponseData response =
-                    call(new SaslAuthenticateRequestData().setAuthBytes(credentials), 1);
-            assertThat(response.errorCode()).isZero();
-            return this;
-        }
-
-        @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the test names the class that it expects
-        <R extends ApiMessage> R call(ApiMessage request, int version) throws IOException {
-            send(request, version);
-            ApiKeys api = ApiKeys.forId(request.apiKey());
-            return (R) receive(api.messageType.newResponse(), version, api.responseHeaderVersion((short) version) >= 1);
-        }
-
-        void send(ApiMessage request, int version) throws IOException {
-            ApiKeys api = ApiKeys.forId(request.apiKey());
-            send(api.id, version, api.requestHeaderVersion((short) version) >= 2, encode(request, version));
-        }
-
-        void send(short key, int version, boolean flexible, ByteBuffer body) throws IOException {
-            int bytes = (flexible ? 11 : 10) + body.remaining();
-            ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + bytes);
-            frame.putInt(bytes).putShort(key).putShort((short) version); // the rest of the header is zero
-            frame.position(frame.capacity() - body.remaining()).put(body);
-            socket.getOutputStream().write(frame.array());
-        }
-
-        <R extends ApiMessage> R receive(R response, int version, boolean flexible) throws IOException {
-            ByteBuffer frame = ByteBuffer.wrap(receiveFrame()).position(flexible ? 5 : 4);
-            response.read(new ByteBufferAccessor(frame), (short) version);
-            return response;
-        }
-
-        byte[] receiveFrame() throws IOException {
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            byte[] frame = new byte[in.readInt()];
-            in.readFully(frame);
-            return frame;
-        }
-
-        boolean hasInput() {
-            try {
-                return socket.getInputStream().available() > 0;
-            } catch (IOException e) {
-                throw new AssertionError(e);
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            socket.close();
-        }
     }
 }

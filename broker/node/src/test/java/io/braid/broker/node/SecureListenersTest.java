@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,10 +103,10 @@ class SecureListenersTest {
             TopicPartition partition = new TopicPartition(topic, 0);
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            long startNs = System.nanoTime();
-            while (read.size() < RECORDS && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60)) {
+            await("all records are consumed").until(() -> {
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> read.add(record.value().length));
-            }
+                return read.size() >= RECORDS;
+            });
         }
         assertThat(read).isEqualTo(sizes);
     }

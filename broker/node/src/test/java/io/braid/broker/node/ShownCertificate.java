@@ -1,11 +1,9 @@
 package io.braid.broker.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -26,12 +24,10 @@ final class ShownCertificate {
     }
 
     /** Waits until the listener presents a certificate with this subject. */
-    static void await(int port, String name) throws Exception {
-        long startNs = System.nanoTime();
-        while (!at(port).equals(name)) {
-            assertThat(System.nanoTime() - startNs).isLessThan(TimeUnit.SECONDS.toNanos(60));
-            Thread.sleep(200);
-        }
+    static void await(int port, String name) {
+        Waits.await("the listener presents " + name)
+                .pollInterval(Duration.ofMillis(200))
+                .until(() -> at(port), name::equals);
     }
 
     private static final class Trusting implements X509TrustManager {

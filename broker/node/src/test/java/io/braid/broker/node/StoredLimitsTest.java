@@ -1,8 +1,10 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the limit on the total bytes stored in all topics that share a prefix, across brokers. */
 @Timeout(300)
 class StoredLimitsTest {
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
     private static final int PARTITIONS = 12;
     private static final byte[] VALUE = new byte[10_000];
 
@@ -51,23 +54,22 @@ class StoredLimitsTest {
             assertThat(write(producer, "shop.b", 0)).isEmpty();
             fill(producer, "shop.b");
 
-            String refusal = "";
-            while (refusal.isEmpty()) {
-                refusal = write(producer, "shop.b", 0);
-                Thread.sleep(100);
-            }
+            String refusal = awaitLong("the prefix is full")
+                    .pollInterval(WRITE_INTERVAL)
+                    .until(() -> write(producer, "shop.b", 0), error -> !error.isEmpty());
             assertThat(refusal).contains("prefix shop. may store 200000 bytes", "quota stored_bytes");
             for (int partition = 0; partition < PARTITIONS; partition++) { // other brokers learn of it later
-                while (write(producer, "shop.a", partition).isEmpty()) {
-                    Thread.sleep(100);
-                }
+                int index = partition;
+                awaitLong("partition " + index + " rejects writes")
+                        .pollInterval(WRITE_INTERVAL)
+                        .until(() -> !write(producer, "shop.a", index).isEmpty());
                 assertThat(write(producer, "other", partition)).isEmpty();
             }
 
             admin.deleteTopics(List.of("shop.b")).all().get();
-            while (!write(producer, "shop.a", 0).isEmpty()) {
-                Thread.sleep(100);
-            }
+            awaitLong("the prefix accepts writes again")
+                    .pollInterval(WRITE_INTERVAL)
+                    .until(() -> write(producer, "shop.a", 0), String::isEmpty);
         }
     }
 

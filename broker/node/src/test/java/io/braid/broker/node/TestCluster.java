@@ -33,7 +33,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
  * @param <N> TestNode or NodeProcess
  */
 public final class TestCluster<N extends AutoCloseable> implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private static final short METADATA_VERSION = 12;
 
     /** Starts one node and returns when it is ready. */
@@ -136,7 +136,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     /**
      * Returns the leader of the topic's first partition, once every running broker knows a leader for each partition.
      */
-    public int leader(String topic) throws Exception {
+    public int leader(String topic) {
         return await(topic, p -> p.leader() != null).get(0).leader().id();
     }
 
@@ -144,25 +144,27 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
      * Waits until all running brokers report the same partitions for the topic and each partition matches. Brokers apply metadata
      * at different times, so a response from one broker says nothing about the broker that gets the test's next request.
      */
-    public List<TopicPartitionInfo> await(String topic, Predicate<TopicPartitionInfo> wanted) throws Exception {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            Set<List<TopicPartitionInfo>> reported = new HashSet<>();
-            nodes.forEach((id, node) -> {
-                if (!(node instanceof NodeProcess process && process.isPaused())) {
-                    partitions(id, topic).ifPresent(reported::add);
-                }
-            });
-            List<TopicPartitionInfo> partitions =
-                    reported.size() == 1 ? reported.iterator().next() : List.of();
-            if (!partitions.isEmpty() && partitions.stream().allMatch(wanted)) {
-                return partitions;
+    public List<TopicPartitionInfo> await(String topic, Predicate<TopicPartitionInfo> wanted) {
+        return Waits.await("all brokers report the expected partitions of topic " + topic)
+                .until(
+                        () -> reportedPartitions(topic),
+                        reported -> reported.size() == 1
+                                && reported.stream()
+                                        .allMatch(partitions -> !partitions.isEmpty()
+                                                && partitions.stream().allMatch(wanted)))
+                .iterator()
+                .next();
+    }
+
+    /** Returns the distinct partition lists that the running brokers report for the topic. */
+    private Set<List<TopicPartitionInfo>> reportedPartitions(String topic) {
+        Set<List<TopicPartitionInfo>> reported = new HashSet<>();
+        nodes.forEach((id, node) -> {
+            if (!(node instanceof NodeProcess process && process.isPaused())) {
+                partitions(id, topic).ifPresent(reported::add);
             }
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("timed out waiting for topic " + topic + "; brokers report " + reported);
-            }
-            Thread.sleep(20);
-        }
+        });
+        return reported;
     }
 
     /**
@@ -192,7 +194,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
                 .toList());
     }
 
-    public List<TopicPartitionInfo> awaitInSync(String topic, int replicas) throws Exception {
+    public List<TopicPartitionInfo> awaitInSync(String topic, int replicas) {
         return await(topic, p -> p.leader() != null && p.isr().size() == replicas);
     }
 

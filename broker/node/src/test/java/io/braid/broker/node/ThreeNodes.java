@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -94,16 +93,6 @@ public final class ThreeNodes implements AutoCloseable {
                 "60000",
                 "reconnect.backoff.max.ms",
                 "100"));
-    }
-
-    public static void await(String what, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + 60_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(what);
-            }
-            java.util.concurrent.locks.LockSupport.parkNanos(10_000_000);
-        }
     }
 
     /**

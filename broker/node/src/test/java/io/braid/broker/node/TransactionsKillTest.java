@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -151,7 +152,7 @@ class TransactionsKillTest {
 
     private static void awaitMore(AtomicInteger committed, int transactions) {
         int wanted = committed.get() + transactions;
-        ThreeNodes.await("more transactions than " + committed.get(), () -> committed.get() >= wanted);
+        await(wanted + " transactions are committed").until(() -> committed.get() >= wanted);
     }
 
     /** Returns the partitions in which each transaction was read. */
@@ -172,7 +173,7 @@ class TransactionsKillTest {
             consumer.assign(all);
             consumer.seekToBeginning(all);
             Map<TopicPartition, Long> ends = uncommitted.endOffsets(all);
-            ThreeNodes.await("the last stable offset reaches the log end offset", () -> {
+            await("the last stable offset reaches the log end offset").until(() -> {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofMillis(100))) {
                     found.computeIfAbsent(new String(r.value(), StandardCharsets.UTF_8), name -> new ArrayList<>())
                             .add(r.partition());

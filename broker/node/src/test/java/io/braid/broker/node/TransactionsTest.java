@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -98,7 +99,8 @@ class TransactionsTest {
      * shards have written it.
      */
     private static void awaitCommitted(TestNode node, List<String> expected) {
-        ThreeNodes.await(expected.size() + " records", () -> committed(node).size() >= expected.size());
+        await(expected.size() + " records are visible")
+                .until(() -> committed(node).size() >= expected.size());
         assertThat(committed(node)).isEqualTo(expected);
     }
 
@@ -172,13 +174,7 @@ class TransactionsTest {
                     .containsExactly(1L);
             producer.commitTransaction();
 
-            ThreeNodes.await("the transaction marker is written", () -> {
-                try {
-                    return end(admin, 0, IsolationLevel.READ_COMMITTED) == 3;
-                } catch (Exception e) {
-                    throw new AssertionError(e);
-                }
-            });
+            await("the transaction marker is written").until(() -> end(admin, 0, IsolationLevel.READ_COMMITTED) == 3);
         }
     }
 

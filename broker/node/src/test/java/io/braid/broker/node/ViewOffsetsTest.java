@@ -1,8 +1,8 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,14 +91,14 @@ class ViewOffsetsTest {
 
         assertThat(lag(view, position)).isZero();
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(view, position)) {
-            boolean fetched = false;
-            while (!fetched) {
+            awaitLong("a fetch has completed").until(() -> {
                 // Checked first, so that the poll processes the response and currentLag sends no ListOffsets request.
-                fetched = consumer.metrics().entrySet().stream()
+                boolean fetched = consumer.metrics().entrySet().stream()
                         .anyMatch(metric -> metric.getKey().name().equals("fetch-total")
                                 && (Double) metric.getValue().metricValue() > 0);
                 assertThat(consumer.poll(Duration.ofMillis(20))).isEmpty();
-            }
+                return fetched;
+            });
             assertThat(consumer.currentLag(view)).hasValue(0);
             send("beyond.1", "second");
             assertThat(poll(consumer, 1).get(0)).isGreaterThan(position);
@@ -256,11 +256,11 @@ class ViewOffsetsTest {
         admin.alterConsumerGroupOffsets(view.topic(), Map.of(view, new OffsetAndMetadata(committed)))
                 .all()
                 .get();
-        JsonNode group;
-        do {
-            group = http.get("/v1/groups/" + view.topic()).json();
-        } while (group.at("/partitions/0/lag").isMissingNode());
-        return group.at("/partitions/0/lag").asLong();
+        return awaitLong("the node reports the lag")
+                .until(
+                        () -> http.get("/v1/groups/" + view.topic()).json().at("/partitions/0/lag"),
+                        lag -> !lag.isMissingNode())
+                .asLong();
     }
 
     private long records(TopicPartition view) throws Exception {

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Queue;
@@ -174,35 +176,39 @@ public final class ViewedRecords implements AutoCloseable {
     }
 
     /** Waits until this many more records have been written and read, including at least one from each partition. */
-    public void awaitMore(int records) throws InterruptedException {
+    public void awaitMore(int records) {
         long wanted = acknowledged() + records;
         Map<TopicPartition, Integer> before = new HashMap<>();
         written.forEach(one -> before.put(one.to, found(one.to).size()));
-        while (acknowledged() < wanted
-                || found() < wanted
-                || before.entrySet().stream()
-                        .anyMatch(one -> found(one.getKey()).size() <= one.getValue())) {
-            assertThat(failed).isEmpty();
-            Thread.sleep(10);
-        }
+        awaitLong(wanted + " records are written and read")
+                .failFast(() -> assertThat(failed).isEmpty())
+                .until(() -> acknowledged() >= wanted
+                        && found() >= wanted
+                        && before.entrySet().stream()
+                                .allMatch(one -> found(one.getKey()).size() > one.getValue()));
     }
 
     /**
      * Waits until the group has committed an offset for every current partition of the view, and returns the offsets.
      */
-    public Map<TopicPartition, OffsetAndMetadata> awaitCommitted() throws Exception {
-        while (true) {
-            Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(cluster.admin()
-                    .listConsumerGroupOffsets(GROUP)
-                    .partitionsToOffsetAndMetadata()
-                    .get());
-            committed.values().removeIf(offset -> offset == null);
-            if (committed.size() == cluster.describe(view).partitions().size()) {
-                return committed;
-            }
-            assertThat(failed).isEmpty();
-            Thread.sleep(10);
-        }
+    public Map<TopicPartition, OffsetAndMetadata> awaitCommitted() {
+        return awaitLong("the group has committed for every partition")
+                .failFast(() -> assertThat(failed).isEmpty())
+                .until(
+                        () -> {
+                            Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(cluster.admin()
+                                    .listConsumerGroupOffsets(GROUP)
+                                    .partitionsToOffsetAndMetadata()
+                                    .get());
+                            committed.values().removeIf(offset -> offset == null);
+                            return committed.size()
+                                            == cluster.describe(view)
+                                                    .partitions()
+                                                    .size()
+                                    ? committed
+                                    : null;
+                        },
+                        Objects::nonNull);
     }
 
     /** Stops writing, waits until all records have been read, and verifies them. */

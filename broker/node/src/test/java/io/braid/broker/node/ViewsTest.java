@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -183,7 +184,8 @@ class ViewsTest {
                     .get("shared")
                     .partitions()
                     .size();
-            await(
+            pollUntil(
+                    "all partitions of the view are assigned",
                     members,
                     found,
                     () -> members.stream()
@@ -199,7 +201,11 @@ class ViewsTest {
                 send("share.new" + i, 0, "b" + i);
                 send("not-shared", 0, "c");
             }
-            await(members, found, () -> found.size() >= 100 && lag("sharing", "shared") == 0);
+            pollUntil(
+                    "all records are consumed and committed",
+                    members,
+                    found,
+                    () -> found.size() >= 100 && lag("sharing", "shared") == 0);
             assertThat(found).doesNotHaveDuplicates().hasSize(100);
             assertThat(found)
                     .filteredOn(each -> each.topic().equals("share.1"))
@@ -209,14 +215,21 @@ class ViewsTest {
         }
     }
 
-    private static void await(
-            List<KafkaConsumer<byte[], byte[]>> members, List<Found> found, BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
+    private static void pollUntil(
+            String description,
+            List<KafkaConsumer<byte[], byte[]>> members,
+            List<Found> found,
+            BooleanSupplier condition) {
+        awaitLong(description).until(() -> {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
             for (KafkaConsumer<byte[], byte[]> member : members) {
                 member.poll(Duration.ofMillis(10)).forEach(record -> found.add(Found.of(record)));
                 member.commitSync();
             }
-        }
+            return false;
+        });
     }
 
     private static long lag(String group, String topic) {
