@@ -134,17 +134,17 @@ class TokenCheckTest {
 
     @Test
     void unusableSigningKeysAreRejectedAtStartup() throws Exception {
-        assertKeysRefused("/etc/keys.json", "must begin with https:// or file://");
+        assertKeysRefused("/etc/keys.json", "must start with https:// or file://");
         assertKeysRefused("file:///no/keys.json", "cannot read /no/keys.json: no such file");
         Map.of(
                         "",
-                        "is no JSON Web Key Set",
+                        "is not a JSON Web Key Set",
                         "[]",
-                        "is no JSON Web Key Set",
+                        "is not a JSON Web Key Set",
                         "{\"keys\":[]}",
-                        "has no public key",
+                        "contains no public key",
                         "{\"keys\":[{\"kty\":\"oct\",\"k\":\"AAAA\"}]}",
-                        "has no public key")
+                        "contains no public key")
                 .forEach((text, problem) -> {
                     try {
                         Path file = Files.writeString(directory.resolve("bad.json"), text);

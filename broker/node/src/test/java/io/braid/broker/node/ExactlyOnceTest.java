@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -121,13 +124,12 @@ class ExactlyOnceTest {
             source.flush();
             producer.initTransactions();
             consumer.subscribe(List.of("in"));
-            int taken = 0;
-            boolean aborted = false;
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            while (taken < PARTITIONS && System.nanoTime() < end) {
+            AtomicInteger processed = new AtomicInteger();
+            AtomicBoolean aborted = new AtomicBoolean();
+            await("all input records are processed").until(() -> {
                 var polled = consumer.poll(Duration.ofMillis(100));
                 if (polled.isEmpty()) {
-                    continue;
+                    return false;
                 }
                 ConsumerGroupMetadata group = consumer.groupMetadata();
                 producer.beginTransaction();
@@ -137,11 +139,11 @@ class ExactlyOnceTest {
                     offsets.put(new TopicPartition("in", one.partition()), new OffsetAndMetadata(one.offset() + 1));
                 }
                 producer.sendOffsetsToTransaction(offsets, group);
-                if (aborted) {
+                if (aborted.get()) {
                     producer.commitTransaction();
-                    taken += polled.count();
+                    processed.addAndGet(polled.count());
                 } else {
-                    aborted = true;
+                    aborted.set(true);
                     producer.abortTransaction();
                     var committed = consumer.committed(consumer.assignment());
                     for (TopicPartition partition : consumer.assignment()) {
@@ -149,7 +151,8 @@ class ExactlyOnceTest {
                         consumer.seek(partition, at == null ? 0 : at.offset());
                     }
                 }
-            }
+                return processed.get() >= PARTITIONS;
+            });
             assertThat(read(node, "out", PARTITIONS)).containsExactlyInAnyOrderEntriesOf(numbered(1));
             assertThat(consumer.committed(consumer.assignment()).values())
                     .hasSize(PARTITIONS)
@@ -234,17 +237,13 @@ class ExactlyOnceTest {
             }
             consumer.assign(all);
             consumer.seekToBeginning(all);
-            int read = 0;
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            while (System.nanoTime() < end) {
+            await(count + " records of " + topic + " are consumed").until(() -> {
                 var polled = consumer.poll(Duration.ofMillis(200));
-                if (polled.isEmpty() && read >= count) {
-                    break;
-                }
-                read += polled.count();
                 polled.forEach(one -> found.computeIfAbsent(one.partition(), id -> new ArrayList<>())
                         .add((int) one.value()[0]));
-            }
+                return polled.isEmpty()
+                        && found.values().stream().mapToInt(List::size).sum() >= count;
+            });
         }
         return found;
     }
