@@ -10,6 +10,7 @@ import io.braid.log.disk.CheckedProperties;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.files.DirectoryState;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -50,6 +51,7 @@ public final class LogDirectory implements AutoCloseable {
     private final Path path;
     private final DirectoryState state;
     private final LogListener events;
+    private final SegmentStore store;
     private final FileChannel lockChannel;
     private final Uuid directoryId;
     private final boolean cleanStart;
@@ -61,10 +63,16 @@ public final class LogDirectory implements AutoCloseable {
     private volatile boolean unclean;
 
     private LogDirectory(
-            DirectoryState state, LogListener events, FileChannel lockChannel, Uuid directoryId, boolean cleanStart) {
+            DirectoryState state,
+            LogListener events,
+            SegmentStore store,
+            FileChannel lockChannel,
+            Uuid directoryId,
+            boolean cleanStart) {
         this.path = state.path();
         this.state = state;
         this.events = events;
+        this.store = store;
         this.lockChannel = lockChannel;
         this.directoryId = directoryId;
         this.cleanStart = cleanStart;
@@ -78,6 +86,12 @@ public final class LogDirectory implements AutoCloseable {
      *     unknown format version; the message is a single line
      */
     public static LogDirectory open(Path dir, LogConfig config, LogListener events) throws LogDirectoryException {
+        return open(dir, config, events, SegmentStore.LOCAL);
+    }
+
+    /** Like {@link #open(Path, LogConfig, LogListener)}, but reads sealed segments and their indexes from {@code store}. */
+    public static LogDirectory open(Path dir, LogConfig config, LogListener events, SegmentStore store)
+            throws LogDirectoryException {
         FileChannel lock = null;
         try {
             Files.createDirectories(dir.resolve("shards"));
@@ -88,7 +102,7 @@ public final class LogDirectory implements AutoCloseable {
             DurableFiles.force(dir);
             DirectoryState state = new DirectoryState(dir, config, events);
             state.pollSpace();
-            return new LogDirectory(state, events, lock, id, clean);
+            return new LogDirectory(state, events, store, lock, id, clean);
         } catch (IOException e) {
             closeQuietly(lock);
             String reason = Preallocation.isNoSpace(e) ? "the disk is full" : e.toString();
@@ -160,7 +174,7 @@ public final class LogDirectory implements AutoCloseable {
      */
     public SharedLog open(int shardId) throws IOException {
         checkNotOpen(shardId);
-        LogFiles files = new LogFiles(shardPath(shardId));
+        LogFiles files = new LogFiles(shardPath(shardId), store);
         SharedLog log = new SharedLog(
                 new LogContext(shardId, files, events, state),
                 mergeBudget,
@@ -236,7 +250,7 @@ public final class LogDirectory implements AutoCloseable {
         try {
             Preallocation.allocate(SegmentWriter.preallocatedFile(queue, 0), bytes, SegmentWriter.fileBytes(bytes));
             try (SegmentWriter writer = new SegmentWriter(queue, 0, new PagesAhead(false))) {
-                writer.start(0, bytes).release();
+                writer.start(0, bytes, files).release();
             }
         } finally {
             files.removeQueues();

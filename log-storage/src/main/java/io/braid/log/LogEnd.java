@@ -202,7 +202,7 @@ final class LogEnd {
             writer = new SegmentWriter(
                     queue, next.ordinal(), new PagesAhead(context.config().flush() != FlushMode.GROUP));
         }
-        SegmentFile file = writer.start(next.ordinal(), next.allocatedBytes());
+        SegmentFile file = writer.start(next.ordinal(), next.allocatedBytes(), context.files());
         flusher.onStarted(file, newQueue ? List.of(context.files().directory(), queue) : List.of(queue));
         active = Segment.unindexed(next.ordinal(), nextLsn, file);
         active.firstAppendMs(nowMs);

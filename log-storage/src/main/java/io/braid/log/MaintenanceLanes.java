@@ -199,8 +199,8 @@ final class MaintenanceLanes {
             Optional<Merger.Piece> work = housekeepingDue(nowMs);
             if (work.isPresent()) {
                 keepingHouse = true;
-                int asked = round.get();
-                return Optional.of(() -> keepHouse(work.get(), asked));
+                int scheduledRound = round.get();
+                return Optional.of(() -> keepHouse(work.get(), scheduledRound));
             }
         }
         return merger.next(nowMs, oldestCheckpointLsn);
@@ -265,10 +265,10 @@ final class MaintenanceLanes {
         return Optional.empty();
     }
 
-    private void keepHouse(Merger.Piece work, int asked) {
+    private void keepHouse(Merger.Piece work, int scheduledRound) {
         synchronized (housekeeping) {
             try {
-                if (!isOver(asked)) {
+                if (!isOver(scheduledRound)) {
                     work.run();
                 }
             } catch (LogFullException e) {
@@ -283,8 +283,8 @@ final class MaintenanceLanes {
         }
     }
 
-    private boolean isOver(int asked) {
-        return stopped || asked != round.get();
+    private boolean isOver(int scheduledRound) {
+        return stopped || scheduledRound != round.get();
     }
 
     private void force() {

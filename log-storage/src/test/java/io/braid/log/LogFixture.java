@@ -3,6 +3,8 @@ package io.braid.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogConfig;
+import io.braid.log.disk.LocalFile;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.records.BatchHeader;
@@ -30,6 +32,7 @@ final class LogFixture implements AutoCloseable {
 
     final Events events = new Events();
     LogConfig config;
+    SegmentStore store = SegmentStore.LOCAL;
     Path path;
     LogDirectory directory;
     SharedLog log;
@@ -47,7 +50,7 @@ final class LogFixture implements AutoCloseable {
 
     void open() {
         try {
-            directory = LogDirectory.open(path, config, events);
+            directory = LogDirectory.open(path, config, events, store);
             log = directory.open(0);
             if (counts) {
                 log.countRecords();
@@ -182,7 +185,8 @@ final class LogFixture implements AutoCloseable {
                 out.put(copy);
             } else if (part instanceof FetchedRecords.FileRange range) {
                 ByteBuffer slice = out.slice(out.position(), range.length());
-                range.source().channel().read(slice, range.position());
+                assertThat(LocalFile.read(range.source().channel(), slice, range.position()))
+                        .isTrue();
                 out.position(out.position() + range.length());
             }
         }

@@ -1,5 +1,6 @@
 package io.braid.log.copy;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentGoneException;
 import io.braid.log.files.LogFiles;
 import io.braid.log.segment.FilePins;
@@ -54,9 +55,9 @@ public final class LogSnapshot implements AutoCloseable {
     private SnapshotManifest manifest;
     private boolean closed;
 
-    /** Reads the bytes of a file. */
-    private interface Source {
-        int read(ByteBuffer target, long position) throws IOException;
+    /** Reads the bytes of a file like {@link RangeReader#read}, without holding the file open. */
+    interface Source {
+        boolean read(ByteBuffer target, long position) throws IOException;
     }
 
     /** Pins the files. Must be called on the shard thread. */
@@ -141,9 +142,8 @@ public final class LogSnapshot implements AutoCloseable {
         if (!held.isEmpty() || copied.goneLsn() > 0) {
             byte[] text = copied.text().getBytes(StandardCharsets.ISO_8859_1);
             Source source = (target, position) -> {
-                int some = (int) Math.min(target.remaining(), text.length - position);
-                target.put(text, (int) position, some);
-                return some == 0 ? -1 : some;
+                target.put(text, (int) position, target.remaining());
+                return true;
             };
             found.add(file(files.manifest(), text.length, crc(source, text.length), source));
         }
@@ -151,7 +151,7 @@ public final class LogSnapshot implements AutoCloseable {
 
     private void addSegment(Segment segment, long length, List<SnapshotFile> found) throws IOException {
         Path name = segment.isSealed() ? segment.file().path() : files.sealed(segment.firstLsn(), segment.ordinal());
-        Source source = (target, position) -> segment.file().checkedChannel().read(target, position);
+        Source source = (target, position) -> segment.file().reader().read(target, position);
         if (!segment.isSealed()) {
             // Chronicle keeps changing its header and index in the active file, so serve a stable copy.
             Path copy = copyOf(name, source, length);
@@ -169,8 +169,8 @@ public final class LogSnapshot implements AutoCloseable {
 
     /** Adds the file as is, and its index if that is a separate file. */
     private void addSealed(Path name, Segment segment, long length, List<SnapshotFile> found) throws IOException {
-        Source source = (target, position) -> segment.file().checkedChannel().read(target, position);
-        long whole = LogFiles.isSorted(name) ? segment.file().checkedChannel().size() : length;
+        Source source = (target, position) -> segment.file().reader().read(target, position);
+        long whole = LogFiles.isSorted(name) ? segment.file().reader().size() : length;
         if (!segment.hasFileCrc()) {
             segment.fileCrc(crc(source, whole));
         }
@@ -187,7 +187,8 @@ public final class LogSnapshot implements AutoCloseable {
         try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
             for (long at = 0; at < length; ) {
                 buffer.clear().limit((int) Math.min(buffer.capacity(), length - at));
-                at += readSome(source, buffer, at);
+                readFully(source, buffer, at);
+                at += buffer.position();
                 buffer.flip();
                 while (buffer.hasRemaining()) {
                     channel.write(buffer);
@@ -197,10 +198,10 @@ public final class LogSnapshot implements AutoCloseable {
         return copy;
     }
 
-    private static Source fileSource(Path path) {
+    private Source fileSource(Path path) {
         return (target, position) -> {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-                return channel.read(target, position);
+            try (RangeReader reader = files.open(path)) {
+                return reader.read(target, position);
             }
         };
     }
@@ -217,23 +218,22 @@ public final class LogSnapshot implements AutoCloseable {
         return new SnapshotFile(name, length, crc);
     }
 
-    private static int crc(Source source, long length) throws IOException {
+    static int crc(Source source, long length) throws IOException {
         CRC32C crc = new CRC32C();
         ByteBuffer buffer = ByteBuffer.allocateDirect((int) Math.min(BUFFER_BYTES, Math.max(1, length)));
         for (long at = 0; at < length; ) {
             buffer.clear().limit((int) Math.min(buffer.capacity(), length - at));
-            at += readSome(source, buffer, at);
+            readFully(source, buffer, at);
+            at += buffer.position();
             crc.update(buffer.flip());
         }
         return (int) crc.getValue();
     }
 
-    private static int readSome(Source source, ByteBuffer target, long position) throws IOException {
-        int n = source.read(target, position);
-        if (n < 0) {
+    private static void readFully(Source source, ByteBuffer target, long position) throws IOException {
+        if (!source.read(target, position)) {
             throw new SegmentGoneException("the log was truncated");
         }
-        return n;
     }
 
     /**
@@ -256,8 +256,8 @@ public final class LogSnapshot implements AutoCloseable {
         int from = target.position();
         target.limit((int) Math.min(limit, from + left));
         try {
-            for (long at = position; target.hasRemaining(); ) {
-                at += readSome(source(file), target, at);
+            if (target.hasRemaining()) {
+                readFully(source(file), target, position);
             }
         } catch (NoSuchFileException | EOFException e) {
             throw new SegmentGoneException(file + " was deleted");

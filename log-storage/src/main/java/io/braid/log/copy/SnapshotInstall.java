@@ -3,6 +3,8 @@ package io.braid.log.copy;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.files.DirectoryState;
 import java.io.IOException;
@@ -26,7 +28,6 @@ import java.util.zip.CRC32C;
  */
 public final class SnapshotInstall implements AutoCloseable {
     private static final String PART_SUFFIX = ".part";
-    private static final int BUFFER_BYTES = 256 << 10;
 
     private final SnapshotSwitch place;
     private final Runnable checkNotOpen;
@@ -82,17 +83,9 @@ public final class SnapshotInstall implements AutoCloseable {
     }
 
     private static boolean isComplete(Path path, SnapshotFile file) throws IOException {
-        if (Files.size(path) != file.length()) {
-            return false;
+        try (RangeReader reader = SegmentStore.LOCAL.open(path)) {
+            return reader.size() == file.length() && LogSnapshot.crc(reader::read, file.length()) == file.crc32c();
         }
-        CRC32C crc = new CRC32C();
-        ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            while (channel.read(buffer.clear()) >= 0) {
-                crc.update(buffer.flip());
-            }
-        }
-        return (int) crc.getValue() == file.crc32c();
     }
 
     /** Returns the first incomplete file, or empty if all files are complete. */

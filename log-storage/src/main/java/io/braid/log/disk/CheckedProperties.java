@@ -31,8 +31,8 @@ public final class CheckedProperties {
             return Optional.empty(); // a malformed escape
         }
         Object crc = properties.remove(CRC);
-        boolean whole = crc == null || crc.equals(crcOf(properties));
-        return whole ? Optional.of(properties) : Optional.empty();
+        boolean intact = crc == null || crc.equals(crcOf(properties));
+        return intact ? Optional.of(properties) : Optional.empty();
     }
 
     /** Writes a file atomically. */

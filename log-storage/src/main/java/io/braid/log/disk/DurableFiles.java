@@ -18,16 +18,24 @@ public final class DurableFiles {
 
     /** Writes a small text file atomically. */
     public static void writeAtomically(Path file, String text) throws IOException {
-        Path making = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.write(making, text.getBytes(StandardCharsets.ISO_8859_1));
-        force(making);
-        Files.move(making, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.write(temporary, text.getBytes(StandardCharsets.ISO_8859_1));
+        force(temporary);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         force(file.getParent());
     }
 
     /** Fsyncs a file or directory. */
     public static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Truncates a file and fsyncs it. */
+    public static void truncate(Path file, long size) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(size);
             channel.force(true);
         }
     }

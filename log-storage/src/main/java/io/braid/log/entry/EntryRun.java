@@ -1,5 +1,6 @@
 package io.braid.log.entry;
 
+import io.braid.log.disk.LocalFile;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
@@ -58,10 +59,8 @@ public record EntryRun(long firstLsn, long endLsn, FetchedRecords entries) {
 
     private static void readFully(FetchedRecords.FileRange range, ByteBuffer out) throws IOException {
         ByteBuffer target = out.slice(out.position(), range.length());
-        while (target.hasRemaining()) {
-            if (range.source().channel().read(target, range.position() + target.position()) < 0) {
-                throw new EOFException("the segment ends before position " + (range.position() + range.length()));
-            }
+        if (!LocalFile.read(range.source().channel(), target, range.position())) {
+            throw new EOFException("the segment ends before position " + (range.position() + range.length()));
         }
         out.position(out.position() + range.length());
     }

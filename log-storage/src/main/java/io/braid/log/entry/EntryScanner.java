@@ -1,10 +1,10 @@
 package io.braid.log.entry;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 
 /**
@@ -44,7 +44,7 @@ public final class EntryScanner {
 
     private static final long UNKNOWN = -1;
 
-    private final FileChannel channel;
+    private final RangeReader reader;
     private final long size;
     private final int logTag;
     private final CRC32C crc = new CRC32C();
@@ -70,8 +70,8 @@ public final class EntryScanner {
     private long entryPosition;
     private long endPosition;
 
-    public EntryScanner(FileChannel channel, int logTag) throws IOException {
-        this(channel, logTag, 0, WINDOW_BYTES);
+    public EntryScanner(RangeReader reader, int logTag) throws IOException {
+        this(reader, logTag, 0, WINDOW_BYTES);
     }
 
     /**
@@ -80,11 +80,11 @@ public final class EntryScanner {
      * @param position the position of the first frame
      * @param windowBytes the size of each read
      */
-    public EntryScanner(FileChannel channel, int logTag, long position, int windowBytes) throws IOException {
+    public EntryScanner(RangeReader reader, int logTag, long position, int windowBytes) throws IOException {
         this.window = ByteBuffer.allocateDirect(windowBytes).limit(0);
         this.position = position;
-        this.channel = channel;
-        this.size = channel.size();
+        this.reader = reader;
+        this.size = reader.size();
         this.logTag = logTag;
     }
 
@@ -217,12 +217,11 @@ public final class EntryScanner {
         rest = rest == null ? ByteBuffer.allocateDirect(WINDOW_BYTES) : rest;
         while (position < at + length) {
             rest.clear().limit((int) Math.min(rest.capacity(), at + length - position));
-            int n = channel.read(rest, position);
-            if (n < 0) {
+            if (!reader.read(rest, position)) {
                 return false;
             }
+            position += rest.position();
             crc.update(rest.flip());
-            position += n;
         }
         return (int) crc.getValue() == BatchHeader.crc(window, i + headers - BatchHeader.SIZE);
     }
@@ -321,14 +320,7 @@ public final class EntryScanner {
             window = ByteBuffer.allocateDirect(Math.max(length, Math.min(WINDOW_BYTES, 2 * window.capacity())));
         }
         window.clear().limit((int) Math.min(window.capacity(), size - at));
-        long from = at;
-        while (window.hasRemaining()) {
-            int n = channel.read(window, from);
-            if (n < 0) {
-                break;
-            }
-            from += n;
-        }
+        reader.read(window, at); // a short read is detected below
         window.flip();
         windowStart = at;
         return window.limit() < length ? -1 : 0;

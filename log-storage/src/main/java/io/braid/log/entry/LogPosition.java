@@ -14,11 +14,11 @@ public final class LogPosition {
         return ((long) segment << 32) | position;
     }
 
-    public static int segment(long place) {
-        return (int) (place >>> 32);
+    public static int segment(long logPosition) {
+        return (int) (logPosition >>> 32);
     }
 
-    public static long position(long place) {
-        return place & MAX_POSITION;
+    public static long position(long logPosition) {
+        return logPosition & MAX_POSITION;
     }
 }

@@ -2,6 +2,8 @@ package io.braid.log.files;
 
 import io.braid.log.disk.CheckedProperties;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +18,11 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The file names and small metadata files in a shard's directory. Immutable and thread-safe. */
-public final class LogFiles {
+/**
+ * The file names and small metadata files in a shard's directory, and the one place where the log opens its segments
+ * and indexes for reading. Immutable and thread-safe.
+ */
+public final class LogFiles implements SegmentStore {
     public static final String LOG_SUFFIX = ".log";
     static final String INDEX_SUFFIX = ".idx";
     static final String PROPERTIES = "log.properties";
@@ -45,8 +50,24 @@ public final class LogFiles {
 
     private final Path directory;
 
+    private final SegmentStore store;
+
+    /** Describes a log whose files are all read from the local file system. */
     public LogFiles(Path directory) {
+        this(directory, SegmentStore.LOCAL);
+    }
+
+    public LogFiles(Path directory, SegmentStore store) {
         this.directory = directory;
+        this.store = store;
+    }
+
+    /** Opens sealed segments and their indexes through the store. Other files, such as Chronicle's, are always local. */
+    @Override
+    public RangeReader open(Path file) throws IOException {
+        String name = file.getFileName().toString();
+        boolean sealed = name.endsWith(LOG_SUFFIX) || name.endsWith(INDEX_SUFFIX);
+        return (sealed ? store : SegmentStore.LOCAL).open(file);
     }
 
     /**

@@ -29,22 +29,22 @@ public final class Preallocation {
      * @throws LogFullException if there is no space; no file is left behind
      */
     public static void allocate(Path file, long allocatedBytes, long lengthBytes) throws IOException {
-        Path making = file.resolveSibling(file.getFileName() + ".tmp");
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try {
             try (FileChannel channel = FileChannel.open(
-                    making,
+                    temporary,
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE)) {
-                allocateBlocks(making, allocatedBytes);
+                allocateBlocks(temporary, allocatedBytes);
                 channel.write(ByteBuffer.allocateDirect(HEAD_BYTES), 0);
                 if (lengthBytes > allocatedBytes) {
                     channel.write(ByteBuffer.allocate(1), lengthBytes - 1);
                 }
             }
-            Files.move(making, file);
+            Files.move(temporary, file);
         } catch (IOException e) {
-            Files.deleteIfExists(making);
+            Files.deleteIfExists(temporary);
             if (isNoSpace(e)) {
                 throw new LogFullException("no space for a segment of " + allocatedBytes + " bytes: " + e.getMessage());
             }

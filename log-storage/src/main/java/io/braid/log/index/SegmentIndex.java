@@ -1,11 +1,12 @@
 package io.braid.log.index;
 
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.rows.Attributes;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -42,32 +43,32 @@ public final class SegmentIndex implements AutoCloseable {
     }
 
     /**
-     * Opens an index file and validates its header and size. Pages are verified when they are read.
+     * Opens a local index file and validates its header and size. Pages are verified when they are read.
      *
      * @throws CorruptIndexException if the contents are invalid, here or in any lookup; rebuild the file from its
      *     segment
      */
     public static SegmentIndex open(Path path) throws IOException {
-        return open(path, () -> {});
+        return open(SegmentStore.LOCAL, path, () -> {});
     }
 
     /**
-     * Like {@link #open(Path)}, and runs {@code onDamage} on the reading thread whenever invalid contents are found.
+     * Like {@link #open(Path)}, for a file in a store. Runs {@code onDamage} on the reading thread whenever invalid contents are found.
      */
-    public static SegmentIndex open(Path path, Runnable onDamage) throws IOException {
-        return of(RowFile.open(path, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
+    public static SegmentIndex open(SegmentStore store, Path path, Runnable onDamage) throws IOException {
+        return of(RowFile.open(store, path, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
     }
 
     /**
      * Opens an index that is embedded in a file.
      *
-     * @param channel the file; closed with the index, or if the index is invalid
+     * @param reader the file; closed with the index, or if the index is invalid
      * @param start the position of the index
      * @param bytes the size of the index
      */
-    public static SegmentIndex open(Path path, FileChannel channel, long start, long bytes, Runnable onDamage)
+    public static SegmentIndex open(Path path, RangeReader reader, long start, long bytes, Runnable onDamage)
             throws IOException {
-        return of(RowFile.open(path, channel, start, bytes, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
+        return of(RowFile.open(path, reader, start, bytes, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
     }
 
     private static Function<String, CorruptIndexException> damaged(Runnable onDamage) {

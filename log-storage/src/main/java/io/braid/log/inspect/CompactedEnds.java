@@ -1,12 +1,12 @@
 package io.braid.log.inspect;
 
+import io.braid.log.files.LogFiles;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +20,11 @@ final class CompactedEnds {
     private final Map<Integer, PartitionTable> runs = new HashMap<>();
 
     /** Reads the segments; blocks. */
-    static CompactedEnds read(Path directory, List<SegmentManifest.Sorted> segments, int logTag) throws IOException {
+    static CompactedEnds read(LogFiles files, List<SegmentManifest.Sorted> segments, int logTag) throws IOException {
         CompactedEnds read = new CompactedEnds();
         for (SegmentManifest.Sorted segment : segments) {
             PartitionTable ends = read.runs.computeIfAbsent(segment.run(), run -> new PartitionTable());
-            SortedFile.forEach(directory.resolve(segment.file()), logTag, new SortedFile.Visitor() {
+            SortedFile.forEach(files, files.directory().resolve(segment.file()), logTag, new SortedFile.Visitor() {
                 private int row;
 
                 @Override

@@ -71,11 +71,12 @@ public final class LogInspection {
         List<SegmentManifest.Sorted> compacted = manifest.segments().stream()
                 .filter(segment -> segment.isCompacted() && Files.exists(path(segment)))
                 .toList();
-        CompactedEnds ends = CompactedEnds.read(files.directory(), compacted, tag);
-        LogStarts starts = LogStarts.read(segments, checkpoint, tag);
+        CompactedEnds ends = CompactedEnds.read(files, compacted, tag);
+        LogStarts starts = LogStarts.read(files, segments, checkpoint, tag);
         int firstUnindexed =
                 checkpoint.map(read -> read.at().firstUnindexedSegment()).orElse(0);
         SegmentInspection inspection = new SegmentInspection(
+                files,
                 visitor,
                 tag,
                 starts,

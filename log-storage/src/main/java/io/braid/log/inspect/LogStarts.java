@@ -1,5 +1,7 @@
 package io.braid.log.inspect;
 
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
@@ -11,8 +13,6 @@ import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,27 +27,30 @@ final class LogStarts {
         this.partitions = partitions;
     }
 
-    static LogStarts read(List<SegmentPath> segments, Optional<Checkpoint> checkpoint, int logTag) throws IOException {
+    static LogStarts read(SegmentStore store, List<SegmentPath> segments, Optional<Checkpoint> checkpoint, int logTag)
+            throws IOException {
         LogTables tables = checkpoint.map(Checkpoint::tables).orElseGet(() -> LogTables.empty(Long.MAX_VALUE, 1));
         long fromLsn = checkpoint.map(read -> read.at().lsn()).orElse(0L);
         int fromSegment = checkpoint.map(read -> read.at().segment()).orElse(0);
         for (SegmentPath segment : segments) {
             if (!segment.is(SegmentPath.REWRITTEN)) {
                 if (segment.ordinal() >= fromSegment) {
-                    replay(segment, fromLsn, logTag, tables);
+                    replay(store, segment, fromLsn, logTag, tables);
                 }
             } else if (checkpoint.isEmpty()) {
                 SegmentInfo info = new SegmentInfo(
                         segment.ordinal(), segment.ordinal(), segment.firstLsn(), segment.firstLsn(), 0, 0);
-                SortedReplay.replay(segment.path(), info, tables, logTag, (from, to, file, position, reason) -> {});
+                SortedReplay.replay(
+                        store, segment.path(), info, tables, logTag, (from, to, file, position, reason) -> {});
             }
         }
         return new LogStarts(tables.partitions);
     }
 
-    private static void replay(SegmentPath segment, long fromLsn, int logTag, LogTables tables) throws IOException {
-        try (FileChannel channel = FileChannel.open(segment.path(), StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+    private static void replay(SegmentStore store, SegmentPath segment, long fromLsn, int logTag, LogTables tables)
+            throws IOException {
+        try (RangeReader reader = store.open(segment.path())) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
                     || scanner.search(EntryScanner.ANY_LSN)) {
                 ByteBuffer buffer = scanner.buffer();

@@ -3,6 +3,8 @@ package io.braid.log.inspect;
 import static io.braid.log.inspect.SegmentPath.COMPACTED;
 import static io.braid.log.inspect.SegmentPath.UNSEALED;
 
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
@@ -17,17 +19,16 @@ import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /** Reads a log's segments and their indexes in order for {@link LogInspection}. Used by one thread; blocks. */
 final class SegmentInspection {
+    private final SegmentStore store;
     private final LogVisitor visitor;
     private final int logTag;
     private final LogStarts starts;
@@ -45,12 +46,14 @@ final class SegmentInspection {
      *     written it yet
      */
     SegmentInspection(
+            SegmentStore store,
             LogVisitor visitor,
             int logTag,
             LogStarts starts,
             CompactedEnds compacted,
             Optional<Checkpoint> checkpoint,
             int unindexedFrom) {
+        this.store = store;
         this.visitor = visitor;
         this.logTag = logTag;
         this.starts = starts;
@@ -83,7 +86,7 @@ final class SegmentInspection {
      * Reports a segment of which only the index exists, unless it held no live data and was therefore being deleted.
      */
     void inspectLost(LogFiles.Sealed lost) throws IOException {
-        try (SegmentIndex index = SegmentIndex.open(LogFiles.index(lost.path()))) {
+        try (SegmentIndex index = SegmentIndex.open(store, LogFiles.index(lost.path()), () -> {})) {
             if (!holdsLive(index)) {
                 return;
             }
@@ -111,12 +114,12 @@ final class SegmentInspection {
     }
 
     private void appended(SegmentPath segment, SegmentTally tally) throws IOException {
-        try (FileChannel channel = FileChannel.open(segment.path(), StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+        try (RangeReader reader = store.open(segment.path())) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             scanner.holdWhole();
             while (true) {
                 EntryScanner.Step step = scanner.next(EntryScanner.ANY_LSN);
-                if (step != EntryScanner.Step.ENTRY && !skipsDamage(segment, tally, scanner, step, channel.size())) {
+                if (step != EntryScanner.Step.ENTRY && !skipsDamage(segment, tally, scanner, step, reader.size())) {
                     return;
                 }
                 entry(segment, tally, scanner);
@@ -225,13 +228,13 @@ final class SegmentInspection {
 
     private void sorted(SegmentPath segment, SegmentTally tally) throws IOException {
         if (!ReleasedCompaction.is(segment.path())) {
-            try (SortedFile file = SortedFile.open(segment.path(), logTag)) {
+            try (SortedFile file = SortedFile.open(store, segment.path(), logTag)) {
                 if (file.info().isEmpty()) {
                     problem(tally, segment.path(), 0, "the file header is corrupt");
                 }
             }
         }
-        SortedFile.forEach(segment.path(), logTag, new SortedFile.Visitor() {
+        SortedFile.forEach(store, segment.path(), logTag, new SortedFile.Visitor() {
             private long idMsb;
             private long idLsb;
             private int partition;
@@ -291,7 +294,7 @@ final class SegmentInspection {
     /** Verifies every page of the index, and that it lists exactly the batches in the segment. */
     private void index(SegmentPath segment, SegmentTally tally, long bytes) throws IOException {
         Path path = LogFiles.index(segment.path());
-        try (SegmentIndex index = IndexFile.open(segment.path(), () -> {})) {
+        try (SegmentIndex index = IndexFile.open(store, segment.path(), () -> {})) {
             index.verify();
             SegmentTally known = SegmentTally.of(index, starts);
             if (index.info().endPosition() > bytes) {

@@ -33,7 +33,7 @@ final class AppendedSource implements MergeSource {
     AppendedSource(Segment segment, int logTag, ControlFilter filter) throws IOException {
         this.segment = segment;
         this.filter = filter;
-        this.scanner = new EntryScanner(segment.file().checkedChannel(), logTag);
+        this.scanner = new EntryScanner(segment.file().reader(), logTag);
     }
 
     @Override

@@ -113,7 +113,7 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
         writer = null;
         manifest.change(now -> now.with(
                 List.of(SegmentManifest.Sorted.of(info, run, file.getFileName().toString()))));
-        CompactedSet.Member made = CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(file)), run);
+        CompactedSet.Member made = CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(files, file)), run);
         done.add(made);
         taker.take(made);
     }

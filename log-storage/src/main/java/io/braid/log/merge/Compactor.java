@@ -86,16 +86,16 @@ public final class Compactor {
     }
 
     public CompactionScan scan(CompactionView view) {
-        int asked = round.get();
+        int scheduledRound = round.get();
         return (policy, limits, allowed, nowMs) -> {
             synchronized (scanning) {
-                checkNotOver(asked);
+                checkNotOver(scheduledRound);
                 if (!budget.enterCompaction(context.shard())) {
                     throw new SegmentGoneException("segments of shard " + context.shard() + " are being merged");
                 }
                 try {
                     CompactionBudget paid = bytes -> {
-                        checkNotOver(asked);
+                        checkNotOver(scheduledRound);
                         allowed.spend(bytes);
                     };
                     return scan(view, policy, limits, paid, nowMs);
@@ -106,8 +106,8 @@ public final class Compactor {
         };
     }
 
-    private void checkNotOver(int asked) throws SegmentGoneException {
-        if (stopped || asked != round.get()) {
+    private void checkNotOver(int scheduledRound) throws SegmentGoneException {
+        if (stopped || scheduledRound != round.get()) {
             throw new SegmentGoneException("the log of shard " + context.shard() + " was stopped");
         }
     }

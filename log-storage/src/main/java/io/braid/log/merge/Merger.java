@@ -188,17 +188,17 @@ public final class Merger {
         if (pending != null
                 && Math.max(pending.lsn(), checkpointLsn) <= log.committedLsn()
                 && budget.enter(context.shard())) {
-            SegmentLook look = pending;
+            SegmentLook scan = pending;
             pending = null;
             working = true;
-            return Optional.of(() -> inLane(() -> look(look, nowMs)));
+            return Optional.of(() -> inLane(() -> look(scan, nowMs)));
         }
         return Optional.empty();
     }
 
     private boolean isLookDue(long nowMs) {
-        boolean news = changed || reclaim.count() != reclaimSeen || horizonLsn >= waitsForLsn;
-        return nowMs >= nextLookMs && replaced.isEmpty() && (news || nowMs >= idleLookMs);
+        boolean hasUpdates = changed || reclaim.count() != reclaimSeen || horizonLsn >= waitsForLsn;
+        return nowMs >= nextLookMs && replaced.isEmpty() && (hasUpdates || nowMs >= idleLookMs);
     }
 
     private SegmentLook look(long checkpointLsn) {
@@ -230,7 +230,7 @@ public final class Merger {
         }
     }
 
-    private void look(SegmentLook look, long nowMs) throws IOException {
+    private void look(SegmentLook scan, long nowMs) throws IOException {
         long started = System.nanoTime();
         boolean full = !context.directory().writable();
         long space = Math.max(0, context.directory().usableSpace() - SPACE_LEFT_BYTES);
@@ -242,34 +242,34 @@ public final class Merger {
                 config.mergeSegments(),
                 context.config().segmentBytesMax(),
                 ActiveIndex.MAX_ROWS));
-        SegmentLook.Found found = look(look, planner, nowMs, space);
+        SegmentLook.Found found = look(scan, planner, nowMs, space);
         if (full && found.inputs().isEmpty() && found.deadBytes() > 0) {
-            found = lookWithReserve(look, planner, nowMs, space).orElse(found);
+            found = lookWithReserve(scan, planner, nowMs, space).orElse(found);
         }
-        onFound(look, found, nowMs, started);
+        onFound(scan, found, nowMs, started);
     }
 
     /** Scans again with the reserved space, which may be used by a merge that frees more space. */
-    private Optional<SegmentLook.Found> lookWithReserve(SegmentLook look, MergePlanner planner, long nowMs, long space)
+    private Optional<SegmentLook.Found> lookWithReserve(SegmentLook scan, MergePlanner planner, long nowMs, long space)
             throws IOException {
         SegmentLook.Found found =
-                look(look, planner, nowMs, space + context.directory().reservedBytes());
+                look(scan, planner, nowMs, space + context.directory().reservedBytes());
         boolean given = !found.inputs().isEmpty() && context.directory().giveReserve();
         return given ? Optional.of(found) : Optional.empty();
     }
 
-    private void onFound(SegmentLook look, SegmentLook.Found found, long nowMs, long started) {
+    private void onFound(SegmentLook scan, SegmentLook.Found found, long nowMs, long started) {
         context.events().onSegmentsLookedAt(context.shard(), found.fileBytes(), found.deadBytes());
         long pauseMs = Math.max(config.intervalMs(), PAUSE_RATIO * (System.nanoTime() - started) / 1_000_000);
-        results.add(() -> onLooked(look, found, nowMs + pauseMs));
+        results.add(() -> onLooked(scan, found, nowMs + pauseMs));
     }
 
-    private SegmentLook.Found look(SegmentLook look, MergePlanner planner, long nowMs, long space) throws IOException {
-        usage.keySet().retainAll(look.segments().all());
-        return look.run(usage, planner, config.sortAfterMs(), context.config().segmentBytesMin() / 2, nowMs, space);
+    private SegmentLook.Found look(SegmentLook scan, MergePlanner planner, long nowMs, long space) throws IOException {
+        usage.keySet().retainAll(scan.segments().all());
+        return scan.run(usage, planner, config.sortAfterMs(), context.config().segmentBytesMin() / 2, nowMs, space);
     }
 
-    private void onLooked(SegmentLook look, SegmentLook.Found found, long againMs) {
+    private void onLooked(SegmentLook scan, SegmentLook.Found found, long againMs) {
         waitsForCheckpoint = found.waitsForCheckpoint();
         waitsForLsn = found.waitsForLsn();
         if (stopped) {
@@ -291,9 +291,9 @@ public final class Merger {
                 manifest,
                 found.inputs(),
                 log.logTag(),
-                new RetentionSelector(look.partitions(), look.segments().compacted()),
-                look.partitions(),
-                look.segments());
+                new RetentionSelector(scan.partitions(), scan.segments().compacted()),
+                scan.partitions(),
+                scan.segments());
         copied = false;
     }
 

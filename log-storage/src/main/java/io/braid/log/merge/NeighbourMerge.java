@@ -175,7 +175,7 @@ final class NeighbourMerge implements MergeOutput {
 
     /** Returns the output segment. */
     Segment segment() {
-        return Segment.sealed(made.orElseThrow(), SegmentFile.sealed(file));
+        return Segment.sealed(made.orElseThrow(), SegmentFile.sealed(files, file));
     }
 
     /** Releases the inputs. */

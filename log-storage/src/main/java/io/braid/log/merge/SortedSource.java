@@ -41,7 +41,8 @@ final class SortedSource implements MergeSource {
         if (lsns != null) {
             return 0;
         }
-        try (SortedFile file = SortedFile.open(segment.file().path(), logTag)) {
+        try (SortedFile file =
+                SortedFile.open(segment.file().store(), segment.file().path(), logTag)) {
             lsns = file.lsns(segment.ordinal(), segment.index().batches());
             for (ByteBuffer control : file.controls()) {
                 if (filter.keeps(control, 0)) {

@@ -282,7 +282,7 @@ public final class BatchRun {
             readAhead(file);
         }
         for (int i = 0; i < count; ) {
-            if (sizes[i] >= SEND_FROM_BYTES) {
+            if (sizes[i] >= SEND_FROM_BYTES && file.isLocal()) {
                 parts.add(range(file, i++, mayBeCold));
             } else {
                 i = gather(file, i, mayBeCold, alloc, parts);
@@ -323,7 +323,7 @@ public final class BatchRun {
         return end;
     }
 
-    /** Reads the nearby small batches starting at {@code i}, and returns the index of the first batch not read. */
+    /** Reads batch {@code i} and the nearby small batches after it, and returns the index of the first batch not read. */
     private int gather(
             SegmentFile file, int i, boolean mayBeCold, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {
@@ -398,14 +398,14 @@ public final class BatchRun {
         checkBatch(file, bytes, at, i, mustCheck(file, i));
     }
 
-    /** @param wholly whether to verify the batch's contents in addition to its base offset and size */
-    private void checkBatch(SegmentFile file, ByteBuffer bytes, int at, int i, boolean wholly)
+    /** @param verifyContents whether to verify the batch's contents in addition to its base offset and size */
+    private void checkBatch(SegmentFile file, ByteBuffer bytes, int at, int i, boolean verifyContents)
             throws CorruptBatchException {
         boolean good = isBatch(bytes, at, i);
-        if (good && wholly) {
+        if (good && verifyContents) {
             good = isStamped(bytes, at, i) && crcFits(bytes, at, sizes[i]);
         }
-        onChecked(file, i, good, wholly);
+        onChecked(file, i, good, verifyContents);
     }
 
     private boolean isBatch(ByteBuffer bytes, int at, int i) {
@@ -417,12 +417,12 @@ public final class BatchRun {
         return BatchHeader.leaderEpoch(bytes, at) == leaderEpochs[i] && BatchHeader.magic(bytes, at) == MAGIC;
     }
 
-    private void onChecked(SegmentFile file, int i, boolean good, boolean wholly) throws CorruptBatchException {
+    private void onChecked(SegmentFile file, int i, boolean good, boolean verifyContents) throws CorruptBatchException {
         if (!good) {
             throw new CorruptBatchException(file.path().getFileName() + " has no valid batch with base offset "
                     + baseOffsets[i] + " at position " + positions[i]);
         }
-        if (wholly && file.checked() != null) {
+        if (verifyContents && file.checked() != null) {
             file.checked().onChecked(positions[i], sizes[i]);
         }
     }

@@ -30,7 +30,7 @@ public final class EntryReader {
     /** Runs of at least this size are sent with sendfile (decision 0002). */
     private static final int SEND_FROM_BYTES = 64 << 10;
 
-    /** Runs above this size are never read into a buffer, even if they are cold. */
+    /** Local runs above this size are never read into a buffer, even if they are cold. */
     private static final int HOLD_BYTES = 4 << 20;
 
     /** Runs below this size are copied, which is cheaper than a separate part (decision 0002). */
@@ -145,7 +145,7 @@ public final class EntryReader {
             return;
         }
         long from = mark < 0 ? 0 : marks.position(mark);
-        EntryScanner scanner = new EntryScanner(file.checkedChannel(), logTag, from, SEEK_WINDOW_BYTES);
+        EntryScanner scanner = new EntryScanner(file.reader(), logTag, from, SEEK_WINDOW_BYTES);
         while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
                 && scanner.endPosition() <= extent.endPosition()) {
             ByteBuffer buffer = scanner.buffer();
@@ -168,7 +168,7 @@ public final class EntryReader {
      */
     private FetchedRecords bytes(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
         boolean cold = length >= COPY_BELOW_BYTES && segment.mayBeCold(position) && !file.resident(position, length);
-        if (length < COPY_BELOW_BYTES || (cold && length <= HOLD_BYTES)) {
+        if (length < COPY_BELOW_BYTES || (cold && length <= HOLD_BYTES) || !file.isLocal()) {
             return FetchedRecords.of(List.of(new FetchedRecords.Bytes(buffer(file, length, alloc))));
         }
         if (cold) {

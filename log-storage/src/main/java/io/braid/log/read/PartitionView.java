@@ -79,11 +79,11 @@ public final class PartitionView implements ReadableRecords {
         T at(PartitionView view) throws IOException;
     }
 
-    private <T> T look(Look<T> look) throws IOException {
+    private <T> T look(Look<T> lookup) throws IOException {
         PartitionView view = this;
         for (int i = 1; ; i++) {
             try {
-                return look.at(view);
+                return lookup.at(view);
             } catch (SegmentGoneException | ClosedChannelException e) {
                 if (i == LOOKS) {
                     throw e;
@@ -104,12 +104,12 @@ public final class PartitionView implements ReadableRecords {
      * Like {@link #look}, for results that are combined with the aborted transactions of this view's moment. Fails if compaction
      * has since passed one of their markers: without the marker, a consumer would skip the producer's committed batches.
      */
-    private <T> T lookWithSameAborts(Look<T> look) throws IOException {
+    private <T> T lookWithSameAborts(Look<T> lookup) throws IOException {
         return look(view -> {
             if (view != this && view.index.compactedEnd() > firstAbortMarker) {
                 throw new SegmentGoneException("aborted transactions were compacted after the view was taken");
             }
-            return look.at(view);
+            return lookup.at(view);
         });
     }
 

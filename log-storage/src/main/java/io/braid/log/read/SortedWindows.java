@@ -119,7 +119,8 @@ public final class SortedWindows {
 
     /** Reads the batches' LSNs by row, for an index that does not store them. */
     private static long[] lsns(Segment segment, SegmentIndex index, int logTag) throws IOException {
-        try (SortedFile file = SortedFile.open(segment.file().path(), logTag)) {
+        try (SortedFile file =
+                SortedFile.open(segment.file().store(), segment.file().path(), logTag)) {
             return file.lsns(segment.ordinal(), index.batches());
         }
     }

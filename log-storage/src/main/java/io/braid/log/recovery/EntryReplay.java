@@ -99,7 +99,7 @@ final class EntryReplay {
      *     log
      */
     boolean replay(Segment segment, boolean sealed) throws IOException {
-        EntryScanner scanner = new EntryScanner(segment.file().channel(), logTag);
+        EntryScanner scanner = new EntryScanner(segment.file().reader(), logTag);
         while (true) {
             EntryScanner.Step step = scanner.next(nextLsn);
             if (step == EntryScanner.Step.END && scanner.atEndMark()) {
@@ -108,9 +108,9 @@ final class EntryReplay {
             if (step != EntryScanner.Step.ENTRY) {
                 long at = scanner.position();
                 boolean more = scanner.search(nextLsn - 1);
-                long place = LogPosition.of(segment.ordinal(), at);
-                boolean suspicious = more || step == EntryScanner.Step.INVALID || forcedMark > place;
-                if (!sealed && !(suspicious && evidence.covers(place))) {
+                long logPosition = LogPosition.of(segment.ordinal(), at);
+                boolean suspicious = more || step == EntryScanner.Step.INVALID || forcedMark > logPosition;
+                if (!sealed && !(suspicious && evidence.covers(logPosition))) {
                     if (more || step == EntryScanner.Step.INVALID) {
                         context.events()
                                 .onUnsyncedTailLost(

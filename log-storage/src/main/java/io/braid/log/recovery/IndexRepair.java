@@ -1,5 +1,7 @@
 package io.braid.log.recovery;
 
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
@@ -19,10 +21,8 @@ import io.braid.log.sorted.SortedWriter;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +36,10 @@ public final class IndexRepair {
      *
      * @param older the preceding segments
      */
-    public static SegmentInfo rebuild(LogFiles.Sealed sealed, SegmentSet older, int logTag) throws IOException {
+    public static SegmentInfo rebuild(SegmentStore store, LogFiles.Sealed sealed, SegmentSet older, int logTag)
+            throws IOException {
         SegmentIndexBuilder builder = builder(sealed.segment(), older);
-        Scanned scanned = scan(sealed.path(), builder, sealed.firstLsn(), logTag);
+        Scanned scanned = scan(store, sealed.path(), builder, sealed.firstLsn(), logTag);
         SegmentInfo info = new SegmentInfo(
                 sealed.segment(),
                 sealed.segment(),
@@ -57,14 +58,15 @@ public final class IndexRepair {
      */
     public static void rebuild(Segment segment, SegmentSet segments, int logTag) throws IOException {
         Path file = segment.file().path();
+        SegmentStore store = segment.file().store();
         if (segment.isCompacted()) {
             int run = segments.compacted().run(segment.ordinal());
-            compacted(file, segment.info(), run, segments.compacted(), logTag, (position, reason) -> {});
+            compacted(store, file, segment.info(), run, segments.compacted(), logTag, (position, reason) -> {});
         } else if (segment.isSorted()) {
-            sorted(file, segment.info(), segments, logTag, (position, reason) -> {});
+            sorted(store, file, segment.info(), segments, logTag, (position, reason) -> {});
         } else {
             SegmentIndexBuilder builder = builder(segment.ordinal(), segments);
-            scan(file, builder, segment.firstLsn(), logTag);
+            scan(store, file, builder, segment.firstLsn(), logTag);
             builder.write(LogFiles.index(file), segment.info(), segments);
         }
     }
@@ -75,12 +77,12 @@ public final class IndexRepair {
     }
 
     /** Writes a separate index file for a sorted segment. It takes precedence over any embedded index. */
-    static void sorted(Path file, SegmentInfo info, SegmentIndexes older, int logTag, Damage damage)
+    static void sorted(SegmentStore store, Path file, SegmentInfo info, SegmentIndexes older, int logTag, Damage damage)
             throws IOException {
         int[] previous = {-1};
         Rebuild rebuild = new Rebuild(
                 new SegmentIndexBuilder(info.firstSegment(), (msb, lsb, id) -> previous[0]), previous, damage);
-        SortedFile.forEach(file, logTag, rebuild);
+        SortedFile.forEach(store, file, logTag, rebuild);
         rebuild.builder.write(LogFiles.index(file), info, older);
     }
 
@@ -90,13 +92,14 @@ public final class IndexRepair {
      *
      * @return false if the segment has no valid batch, in which case no index is written
      */
-    static boolean compacted(Path file, SegmentInfo info, int run, CompactedSet set, int logTag, Damage damage)
+    static boolean compacted(
+            SegmentStore store, Path file, SegmentInfo info, int run, CompactedSet set, int logTag, Damage damage)
             throws IOException {
         int ordinal = info.firstSegment();
         SegmentIndexBuilder builder = new SegmentIndexBuilder(
                 ordinal, (msb, lsb, id) -> set.previous(run, ordinal, new PartitionKey(msb, lsb, id)));
         Rebuild rebuild = new Rebuild(builder, new int[1], damage);
-        SortedFile.forEach(file, logTag, rebuild);
+        SortedFile.forEach(store, file, logTag, rebuild);
         if (rebuild.batches > 0) {
             builder.write(LogFiles.index(file), info, set);
         }
@@ -150,17 +153,18 @@ public final class IndexRepair {
      *
      * @param firstLsn the segment's first LSN, for the report
      */
-    static Optional<SegmentInfo> read(Path segment, long firstLsn, LossReport report) throws IOException {
+    static Optional<SegmentInfo> read(SegmentStore store, Path segment, long firstLsn, LossReport report)
+            throws IOException {
         if (!IndexFile.exists(segment)) {
             return Optional.empty();
         }
-        Path beside = LogFiles.index(segment);
-        try (SegmentIndex index = IndexFile.open(segment, () -> {})) {
+        Path separate = LogFiles.index(segment);
+        try (SegmentIndex index = IndexFile.open(store, segment, () -> {})) {
             return Optional.of(index.info());
         } catch (CorruptIndexException e) {
-            report.damage(firstLsn, firstLsn, beside, 0, "index: " + e.getMessage());
+            report.damage(firstLsn, firstLsn, separate, 0, "index: " + e.getMessage());
         }
-        Files.deleteIfExists(beside);
+        Files.deleteIfExists(separate);
         return Optional.empty();
     }
 
@@ -171,15 +175,15 @@ public final class IndexRepair {
         files.lostSegments().forEach(one -> all.add(one.path()));
         for (Path segment : all) {
             if (IndexFile.exists(segment)) {
-                try (SegmentIndex index = IndexFile.open(segment, () -> {})) {
+                try (SegmentIndex index = IndexFile.open(files, segment, () -> {})) {
                     index.verify();
                 } catch (CorruptIndexException e) {
-                    Path beside = LogFiles.index(segment);
-                    report.damage(0, 0, beside, 0, "index: " + e.getMessage());
+                    Path separate = LogFiles.index(segment);
+                    report.damage(0, 0, separate, 0, "index: " + e.getMessage());
                     if (LogFiles.isSorted(segment)) {
-                        Files.write(beside, new byte[0]); // takes precedence over the embedded index
+                        Files.write(separate, new byte[0]); // takes precedence over the embedded index
                     } else {
-                        Files.delete(beside);
+                        Files.delete(separate);
                     }
                 }
             }
@@ -194,12 +198,13 @@ public final class IndexRepair {
 
     private record Scanned(long endLsn, long endPosition) {}
 
-    private static Scanned scan(Path segment, SegmentIndexBuilder builder, long firstLsn, int logTag)
+    private static Scanned scan(
+            SegmentStore store, Path segment, SegmentIndexBuilder builder, long firstLsn, int logTag)
             throws IOException {
         long endLsn = firstLsn;
         long endPosition = 0;
-        try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+        try (RangeReader reader = store.open(segment)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
                     || scanner.search(EntryScanner.ANY_LSN)) {
                 long lsn = EntryHeader.lsn(scanner.buffer(), scanner.header());

@@ -1,12 +1,12 @@
 package io.braid.log.recovery;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.LogPosition;
+import io.braid.log.files.LogFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
@@ -14,20 +14,22 @@ import java.util.List;
  * The files are read lazily, because only an anomaly requires them. Used by one thread.
  */
 final class LogEvidence {
+    private final LogFiles files;
     private final List<Path> unsealed;
     private final int logTag;
     private long forced;
     private boolean entriesRead;
 
-    LogEvidence(long forcedMark, List<Path> unsealed, int logTag) {
+    LogEvidence(LogFiles files, long forcedMark, List<Path> unsealed, int logTag) {
+        this.files = files;
         this.forced = forcedMark;
         this.unsealed = List.copyOf(unsealed);
         this.logTag = logTag;
     }
 
     /** Returns whether the log was flushed up to and including the byte at a {@link LogPosition}. */
-    boolean covers(long place) throws IOException {
-        if (place < forced) {
+    boolean covers(long logPosition) throws IOException {
+        if (logPosition < forced) {
             return true;
         }
         if (!entriesRead) {
@@ -36,12 +38,12 @@ final class LogEvidence {
             }
             entriesRead = true;
         }
-        return place < forced;
+        return logPosition < forced;
     }
 
     private void readEntries(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+        try (RangeReader reader = files.open(file)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             while (scanner.next(-1) == EntryScanner.Step.ENTRY || scanner.search(-1)) {
                 forced = Math.max(forced, EntryHeader.forced(scanner.buffer(), scanner.header()));
             }

@@ -1,6 +1,7 @@
 package io.braid.log.recovery;
 
 import io.braid.log.disk.FileStep;
+import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.LogPosition;
@@ -21,10 +22,8 @@ import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.write.ForcedMark;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -108,7 +107,7 @@ public final class LogRecovery {
     }
 
     private long indexedEndLsn(LogFiles.Sealed appended) throws IOException {
-        return IndexRepair.read(appended.path(), appended.firstLsn(), report)
+        return IndexRepair.read(files, appended.path(), appended.firstLsn(), report)
                 .map(SegmentInfo::endLsn)
                 .orElse(Long.MAX_VALUE);
     }
@@ -118,12 +117,12 @@ public final class LogRecovery {
         loadCheckpoint();
         List<LogFiles.Unsealed> unsealed = files.unsealedSegments();
         List<Path> paths = unsealed.stream().map(LogFiles.Unsealed::path).toList();
-        LogEvidence evidence = new LogEvidence(forcedMark, paths, logTag);
+        LogEvidence evidence = new LogEvidence(files, forcedMark, paths, logTag);
         replay = new EntryReplay(context, logTag, tables, from, evidence, forcedMark, report);
         sealed.compacted(manifest);
         boolean replaysAll = from.lsn() == 0;
         if (replaysAll) {
-            SortedReplay.replayCompacted(segments.compacted(), tables, false, logTag);
+            SortedReplay.replayCompacted(files, segments.compacted(), tables, false, logTag);
         }
         segments.lost(manifest.lost());
         takeSealed();
@@ -142,7 +141,7 @@ public final class LogRecovery {
             nextLsn = from.lsn();
         }
         if (replaysAll) {
-            SortedReplay.replayCompacted(segments.compacted(), tables, true, logTag);
+            SortedReplay.replayCompacted(files, segments.compacted(), tables, true, logTag);
         }
         forgetCompactedAborts();
         int nextOrdinal = nextOrdinal(nextLsn);
@@ -223,11 +222,11 @@ public final class LogRecovery {
     }
 
     private void takeAppended(LogFiles.Sealed one) throws IOException {
-        Optional<SegmentInfo> info = IndexRepair.read(one.path(), one.firstLsn(), report);
+        Optional<SegmentInfo> info = IndexRepair.read(files, one.path(), one.firstLsn(), report);
         if (info.isEmpty() && one.segment() < Math.max(from.firstUnindexedSegment(), lastIndexed)) {
-            info = Optional.of(IndexRepair.rebuild(one, segments, logTag));
+            info = Optional.of(IndexRepair.rebuild(files, one, segments, logTag));
         }
-        SegmentFile file = SegmentFile.sealed(one.path());
+        SegmentFile file = SegmentFile.sealed(files, one.path());
         boolean behind = one.segment() >= from.segment();
         boolean indexed = info.isPresent();
         Segment segment =
@@ -273,7 +272,8 @@ public final class LogRecovery {
         sealed.checkLength(segment, -1);
         if (segment.endLsn() > from.lsn()) {
             onGapBefore(segment);
-            long entries = SortedReplay.replay(segment.file().path(), segment.info(), tables, logTag, report::damage);
+            long entries =
+                    SortedReplay.replay(files, segment.file().path(), segment.info(), tables, logTag, report::damage);
             replay.onReplayed(entries, segment.endPosition());
         }
         if (segment.lastOrdinal() >= from.firstUnindexedSegment()) {
@@ -311,7 +311,7 @@ public final class LogRecovery {
                 continue;
             }
             replay.goOnAt(firstLsn);
-            Segment segment = Segment.unindexed(next.segment(), firstLsn, SegmentFile.active(next.path()));
+            Segment segment = Segment.unindexed(next.segment(), firstLsn, SegmentFile.active(files, next.path()));
             ended = replay.replay(segment, false) && !isTruncatedHere(unsealed, next);
             if (segment.endPosition() == 0) {
                 segment.close();
@@ -335,7 +335,7 @@ public final class LogRecovery {
     private boolean isTruncatedHere(List<LogFiles.Unsealed> unsealed, LogFiles.Unsealed last) throws IOException {
         int next = unsealed.indexOf(last) + 1;
         return next < unsealed.size()
-                && UnfinishedTruncations.target(unsealed.get(next).path(), logTag) == replay.nextLsn();
+                && UnfinishedTruncations.target(files, unsealed.get(next).path(), logTag) == replay.nextLsn();
     }
 
     /**
@@ -352,8 +352,8 @@ public final class LogRecovery {
     }
 
     private long firstLsn(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+        try (RangeReader reader = files.open(path)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             boolean found = scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
                     || scanner.search(EntryScanner.ANY_LSN);
             return found ? EntryHeader.lsn(scanner.buffer(), scanner.header()) : EntryReplay.ANY_LSN;

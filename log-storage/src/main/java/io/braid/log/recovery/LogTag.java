@@ -1,15 +1,14 @@
 package io.braid.log.recovery;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.sorted.SortedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -39,7 +38,7 @@ public final class LogTag {
         }
         List<SegmentPath> segments = segments(files);
         for (SegmentPath segment : segments) {
-            OptionalInt found = tagOf(segment);
+            OptionalInt found = tagOf(files, segment);
             if (found.isPresent()) {
                 context.events()
                         .onDamage(
@@ -64,7 +63,7 @@ public final class LogTag {
     /** Returns the tag found in the segments, if any. */
     public static OptionalInt find(LogFiles files) throws IOException {
         for (SegmentPath segment : segments(files)) {
-            OptionalInt found = tagOf(segment);
+            OptionalInt found = tagOf(files, segment);
             if (found.isPresent()) {
                 return found;
             }
@@ -83,17 +82,15 @@ public final class LogTag {
     /** A segment file. Only a sealed file is certain to have entries. */
     private record SegmentPath(Path path, boolean sorted, boolean hasEntries) {}
 
-    private static OptionalInt tagOf(SegmentPath segment) throws IOException {
-        return segment.sorted() ? SortedFile.logTag(segment.path()) : find(segment.path());
+    private static OptionalInt tagOf(LogFiles files, SegmentPath segment) throws IOException {
+        return segment.sorted() ? SortedFile.logTag(files, segment.path()) : find(files, segment.path());
     }
 
-    private static OptionalInt find(Path segment) throws IOException {
+    private static OptionalInt find(LogFiles files, Path segment) throws IOException {
         ByteBuffer buffer;
-        try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ)) {
-            buffer = ByteBuffer.allocate((int) Math.min(SEARCHED_BYTES, channel.size()));
-            while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
-                // Until it is full.
-            }
+        try (RangeReader reader = files.open(segment)) {
+            buffer = ByteBuffer.allocate((int) Math.min(SEARCHED_BYTES, reader.size()));
+            reader.read(buffer, 0);
             buffer.flip();
         }
         CRC32C crc = new CRC32C();

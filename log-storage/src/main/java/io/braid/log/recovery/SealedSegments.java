@@ -41,15 +41,15 @@ final class SealedSegments {
     /** Opens a sorted segment that is not compacted. */
     Segment sorted(SegmentManifest.Sorted named) throws IOException {
         Path file = files.directory().resolve(named.file());
-        Optional<SegmentInfo> read = IndexRepair.read(file, named.firstLsn(), report);
+        Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
         SegmentInfo info = read.orElse(named.info(System.currentTimeMillis()));
         if (read.isEmpty()) {
-            IndexRepair.sorted(file, info, segments, logTag, (position, reason) -> {
+            IndexRepair.sorted(files, file, info, segments, logTag, (position, reason) -> {
                 incomplete.add(new SegmentManifest.Lost(named.firstOrdinal(), named.lastOrdinal()));
                 report.damage(named.firstLsn(), named.endLsn(), file, position, reason);
             });
         }
-        return Segment.sealed(info, SegmentFile.sealed(file));
+        return Segment.sealed(info, SegmentFile.sealed(files, file));
     }
 
     private IndexRepair.Damage damage(SegmentManifest.Sorted named, Path file) {
@@ -66,11 +66,11 @@ final class SealedSegments {
         for (SegmentManifest.Sorted named : manifest.segments()) {
             if (named.isCompacted()) {
                 Path file = files.directory().resolve(named.file());
-                Optional<SegmentInfo> read = IndexRepair.read(file, named.firstLsn(), report);
+                Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
                 SegmentInfo info = read.orElse(named.info(System.currentTimeMillis()));
                 boolean usable = read.isPresent()
                         || IndexRepair.compacted(
-                                file, info, named.run(), segments.compacted(), logTag, damage(named, file));
+                                files, file, info, named.run(), segments.compacted(), logTag, damage(named, file));
                 if (!usable) {
                     report.damage(
                             named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no valid batch");
@@ -84,7 +84,7 @@ final class SealedSegments {
                             Files.size(file),
                             "a compacted segment is truncated");
                 }
-                Segment segment = Segment.sealed(info, SegmentFile.sealed(file));
+                Segment segment = Segment.sealed(info, SegmentFile.sealed(files, file));
                 segments.compacted(segments.compacted().with(List.of(CompactedSet.Member.of(segment, named.run()))));
             }
         }
@@ -111,8 +111,8 @@ final class SealedSegments {
      * Returns empty if the index is corrupt too.
      */
     Optional<Segment> withoutFile(LogFiles.Sealed missing) throws IOException {
-        return IndexRepair.read(missing.path(), missing.firstLsn(), report)
-                .map(info -> Segment.sealed(info, SegmentFile.missing(missing.path())));
+        return IndexRepair.read(files, missing.path(), missing.firstLsn(), report)
+                .map(info -> Segment.sealed(info, SegmentFile.missing(files, missing.path())));
     }
 
     /**
@@ -167,7 +167,7 @@ final class SealedSegments {
         if (segment.isSorted()) {
             return segment.firstLsn();
         }
-        EntryScanner scanner = new EntryScanner(segment.file().channel(), logTag);
+        EntryScanner scanner = new EntryScanner(segment.file().reader(), logTag);
         long end = segment.firstLsn();
         while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY || scanner.search(EntryScanner.ANY_LSN)) {
             end = EntryHeader.nextLsn(scanner.buffer(), scanner.header());

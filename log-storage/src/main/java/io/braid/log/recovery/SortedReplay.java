@@ -1,5 +1,6 @@
 package io.braid.log.recovery;
 
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
 import io.braid.log.index.SegmentInfo;
@@ -28,10 +29,11 @@ public final class SortedReplay {
      * Applies the batches and then the other entries to tables that do not contain them yet. Returns the number of
      * entries.
      */
-    public static long replay(Path file, SegmentInfo info, LogTables tables, int logTag, Damage damage)
+    public static long replay(
+            SegmentStore store, Path file, SegmentInfo info, LogTables tables, int logTag, Damage damage)
             throws IOException {
         Replay replay = new Replay(file, info, damage, tables);
-        SortedFile.forEach(file, logTag, replay);
+        SortedFile.forEach(store, file, logTag, replay);
         replay.finish();
         return replay.entries;
     }
@@ -107,9 +109,10 @@ public final class SortedReplay {
      *
      * @param knownOnly whether to skip partitions without a row, whose topic was deleted
      */
-    static void replayCompacted(CompactedSet set, LogTables tables, boolean knownOnly, int logTag) throws IOException {
+    static void replayCompacted(SegmentStore store, CompactedSet set, LogTables tables, boolean knownOnly, int logTag)
+            throws IOException {
         for (CompactedSet.Member member : set.members()) {
-            SortedFile.forEach(member.segment().file().path(), logTag, new SortedFile.Visitor() {
+            SortedFile.forEach(store, member.segment().file().path(), logTag, new SortedFile.Visitor() {
                 private int row;
 
                 @Override

@@ -137,7 +137,7 @@ final class UnfinishedMerges {
     /** Describes a file from its header, or else from its index. */
     private Optional<SegmentManifest.Sorted> describe(Path file) throws IOException {
         String name = file.getFileName().toString();
-        try (SortedFile opened = SortedFile.open(file, logTag)) {
+        try (SortedFile opened = SortedFile.open(files, file, logTag)) {
             Optional<SegmentInfo> info = opened.info();
             if (info.isPresent()) {
                 return Optional.of(SegmentManifest.Sorted.of(info.get(), opened.run(), name));
@@ -146,7 +146,7 @@ final class UnfinishedMerges {
         if (!IndexFile.exists(file)) {
             return Optional.empty();
         }
-        try (SegmentIndex index = IndexFile.open(file, () -> {})) {
+        try (SegmentIndex index = IndexFile.open(files, file, () -> {})) {
             SegmentInfo info = index.info();
             // A compacted segment's run does not affect which batches are live.
             int run = info.firstSegment() >= SegmentManifest.FIRST_COMPACTED ? info.firstSegment() : 0;

@@ -1,15 +1,14 @@
 package io.braid.log.recovery;
 
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,7 +58,7 @@ final class UnfinishedTruncations {
     }
 
     private void cutBefore(Path path, List<Candidate> before) throws IOException {
-        long toLsn = target(path, logTag);
+        long toLsn = target(files, path, logTag);
         if (toLsn == ANY_LSN) {
             return;
         }
@@ -71,9 +70,9 @@ final class UnfinishedTruncations {
     }
 
     /** Returns the LSN of the truncation entry at the start of a file, or -1. */
-    static long target(Path path, int logTag) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+    static long target(LogFiles files, Path path, int logTag) throws IOException {
+        try (RangeReader reader = files.open(path)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             boolean truncation = scanner.next(ANY_LSN) == EntryScanner.Step.ENTRY
                     && EntryHeader.type(scanner.buffer(), scanner.header()) == EntryType.TRUNCATION;
             return truncation ? EntryHeader.lsn(scanner.buffer(), scanner.header()) : ANY_LSN;
@@ -83,19 +82,18 @@ final class UnfinishedTruncations {
     private void cut(Candidate file, long toLsn) throws IOException {
         long keep = 0;
         boolean found = false;
-        try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+        try (RangeReader reader = files.open(file.path())) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             while (!found && (scanner.next(ANY_LSN) == EntryScanner.Step.ENTRY || scanner.search(ANY_LSN))) {
                 found = EntryHeader.lsn(scanner.buffer(), scanner.header()) >= toLsn;
                 keep = found ? keep : scanner.endPosition();
             }
-            if (found && file.sealed()) {
-                Files.deleteIfExists(LogFiles.index(file.path()));
-            }
-            if (found && keep > 0) {
-                channel.truncate(keep);
-                channel.force(true);
-            }
+        }
+        if (found && file.sealed()) {
+            Files.deleteIfExists(LogFiles.index(file.path()));
+        }
+        if (found && keep > 0) {
+            DurableFiles.truncate(file.path(), keep);
         }
         if (found && keep == 0) {
             Files.delete(file.path());

@@ -1,11 +1,11 @@
 package io.braid.log.rows;
 
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class RowFile implements AutoCloseable {
     private static final int OPENING_PAGES = 4;
 
     private final Path path;
-    private final FileChannel channel;
+    private final RangeReader reader;
     private final Function<String, ? extends IOException> damaged;
     private final Map<Integer, Section> sections = new LinkedHashMap<>();
     /** The position of the first page. */
@@ -30,9 +30,9 @@ public final class RowFile implements AutoCloseable {
     private long stamp;
 
     private RowFile(
-            Path path, FileChannel channel, long start, long bytes, Function<String, ? extends IOException> damaged) {
+            Path path, RangeReader reader, long start, long bytes, Function<String, ? extends IOException> damaged) {
         this.path = path;
-        this.channel = channel;
+        this.reader = reader;
         this.damaged = damaged;
         this.start = start;
         this.fileBytes = bytes;
@@ -46,22 +46,26 @@ public final class RowFile implements AutoCloseable {
      * @param damaged creates the exception for invalid contents from a reason that names the file
      */
     public static RowFile open(
-            Path path, long magic, Set<Integer> known, Function<String, ? extends IOException> damaged)
+            SegmentStore store,
+            Path path,
+            long magic,
+            Set<Integer> known,
+            Function<String, ? extends IOException> damaged)
             throws IOException {
-        FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
-        return open(path, channel, 0, channel.size(), magic, known, damaged);
+        RangeReader reader = store.open(path);
+        return open(path, reader, 0, reader.size(), magic, known, damaged);
     }
 
     /**
-     * Like {@link #open(Path, long, Set, Function)}, for rows that are embedded in a larger file.
+     * Like {@link #open(SegmentStore, Path, long, Set, Function)}, for rows that are embedded in a larger file.
      *
-     * @param channel the file; closed with this object, or if the contents are invalid
+     * @param reader the file; closed with this object, or if the contents are invalid
      * @param start the position of the first page
      * @param bytes the total size of the pages
      */
     public static RowFile open(
             Path path,
-            FileChannel channel,
+            RangeReader reader,
             long start,
             long bytes,
             long magic,
@@ -69,11 +73,11 @@ public final class RowFile implements AutoCloseable {
             Function<String, ? extends IOException> damaged)
             throws IOException {
         try {
-            RowFile file = new RowFile(path, channel, start, bytes, damaged);
+            RowFile file = new RowFile(path, reader, start, bytes, damaged);
             file.readHeader(magic, known);
             return file;
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            reader.close();
             throw e;
         }
     }
@@ -163,10 +167,8 @@ public final class RowFile implements AutoCloseable {
 
     private void readFully(long position, ByteBuffer into) throws IOException {
         into.clear();
-        while (into.hasRemaining()) {
-            if (channel.read(into, start + position + into.position()) < 0) {
-                throw damaged("ends within a page", new EOFException());
-            }
+        if (!reader.read(into, start + position)) {
+            throw damaged("ends within a page", new EOFException());
         }
     }
 
@@ -200,6 +202,6 @@ public final class RowFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        reader.close();
     }
 }

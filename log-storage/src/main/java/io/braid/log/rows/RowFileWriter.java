@@ -1,5 +1,6 @@
 package io.braid.log.rows;
 
+import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -181,9 +182,7 @@ public final class RowFileWriter implements AutoCloseable {
         channel.close();
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         committed = true;
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFiles.force(file.toAbsolutePath().getParent());
         return bytes;
     }
 

@@ -16,6 +16,9 @@ import org.agrona.BufferUtil;
  * explicitly, because a deleted file keeps its disk space while it is mapped. Thread-safe.
  */
 public final class FileMapping {
+    /** The mapping of a file that cannot be mapped. It covers no bytes. */
+    static final FileMapping NONE = new FileMapping(null);
+
     private static final int MADV_WILLNEED = 3;
     private static final long PAGE_BYTES = 4096;
 
@@ -30,7 +33,7 @@ public final class FileMapping {
     }
 
     public boolean covers(long position, long length) {
-        return position + length <= bytes.capacity();
+        return bytes != null && position + length <= bytes.capacity();
     }
 
     /** Returns a big-endian slice of the file, which must not be accessed after {@link #unmap}. */
@@ -68,7 +71,9 @@ public final class FileMapping {
 
     /** Unmaps the file immediately if the JVM allows it, otherwise at garbage collection. */
     void unmap() {
-        Unmapper.unmap(bytes);
+        if (bytes != null) {
+            Unmapper.unmap(bytes);
+        }
     }
 
     /** Calls the JDK's internal method for unmapping, which has no public equivalent. */

@@ -3,7 +3,6 @@ package io.braid.log.segment;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** Converts the Chronicle file of a rolled segment into a sealed segment file. Stateless. */
@@ -15,11 +14,7 @@ public final class SealedFiles {
      * must ensure that Chronicle no longer writes to the file.
      */
     public static void cutAndMove(LogFiles files, Segment segment) throws IOException {
-        FileChannel channel = segment.file().channel();
-        if (channel.size() > segment.endPosition()) {
-            channel.truncate(segment.endPosition());
-        }
-        channel.force(true);
+        segment.file().truncateAndForce(segment.endPosition());
         Path queue = segment.file().path().getParent();
         segment.file().move(files.sealed(segment.firstLsn(), segment.ordinal()));
         DurableFiles.force(files.directory());

@@ -245,7 +245,7 @@ public final class Segment {
         if (index == null) {
             Path path = file.path();
             try {
-                index = IndexFile.open(path, this::onIndexDamaged);
+                index = IndexFile.open(file.store(), path, this::onIndexDamaged);
             } catch (NoSuchFileException e) {
                 onIndexDamaged();
                 throw new CorruptIndexException("the index of " + path + " is missing");

@@ -1,7 +1,10 @@
 package io.braid.log.segment;
 
 import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.disk.LocalFile;
+import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentStore;
 import io.braid.protocol.records.FileSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,11 +13,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * A reference-counted segment file. It is opened on first use and closed when the log has dropped it and the last
  * reader has released it, so that responses in flight survive its deletion. Thread-safe.
+ *
+ * <p>Data is read through a {@link RangeReader}. If that is a {@link LocalFile}, the file can also be mapped and sent with
+ * sendfile. A file that this process has appended to keeps its local reader after it is sealed.
  */
 public final class SegmentFile implements FileSource {
     private static final int PIECE_BYTES = 256 << 10;
@@ -26,10 +31,11 @@ public final class SegmentFile implements FileSource {
     private static final ThreadLocal<ByteBuffer> PIECES =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PIECE_BYTES));
 
+    private final SegmentStore store;
     private final boolean writable;
     private final RecentWrites recent = new RecentWrites();
     private volatile Path path;
-    private volatile FileChannel channel;
+    private volatile RangeReader reader;
     private volatile FileMapping mapping;
     /** The batches verified since the file was opened, or null as long as all data comes from this process's writes. */
     private volatile CheckedBatches checked;
@@ -37,27 +43,28 @@ public final class SegmentFile implements FileSource {
     private final boolean missing;
     private int references = 1;
 
-    private SegmentFile(Path path, boolean writable, boolean missing) {
+    private SegmentFile(SegmentStore store, Path path, boolean writable, boolean missing) {
+        this.store = store;
         this.path = path;
         this.writable = writable;
         this.missing = missing;
     }
 
     /** Returns a file that Chronicle writes to. Its channel is writable. */
-    public static SegmentFile active(Path path) {
-        return new SegmentFile(path, true, false);
+    public static SegmentFile active(SegmentStore store, Path path) {
+        return new SegmentFile(store, path, true, false);
     }
 
     /** Returns a sealed file. Each batch is verified on its first read. */
-    public static SegmentFile sealed(Path path) {
-        SegmentFile file = new SegmentFile(path, false, false);
+    public static SegmentFile sealed(SegmentStore store, Path path) {
+        SegmentFile file = new SegmentFile(store, path, false, false);
         file.distrust();
         return file;
     }
 
     /** Returns a placeholder for a file that is missing although its segment was not deleted. Every read fails. */
-    public static SegmentFile missing(Path path) {
-        return new SegmentFile(path, false, true);
+    public static SegmentFile missing(SegmentStore store, Path path) {
+        return new SegmentFile(store, path, false, true);
     }
 
     /** Returns whether the file is missing although its segment was not deleted. */
@@ -84,31 +91,81 @@ public final class SegmentFile implements FileSource {
         return path;
     }
 
+    /** Returns the store that opens this segment and its index. */
+    public SegmentStore store() {
+        return store;
+    }
+
     /** Renames the file. Open channels remain valid. */
     synchronized void move(Path target) throws IOException {
         Files.move(path, target);
         path = target;
     }
 
-    /** Returns the open channel, reopening it if the interruption of a reading thread has closed it. */
-    @Override
-    public FileChannel channel() {
-        FileChannel open = channel;
-        return open != null && open.isOpen() ? open : open();
+    /**
+     * Returns the shared reader, which callers must not close.
+     *
+     * @throws SegmentGoneException if the file was deleted before it was opened
+     * @throws CorruptBatchException if the file is {@linkplain #isMissing missing}
+     */
+    public RangeReader reader() throws IOException {
+        try {
+            return openReader();
+        } catch (IOException e) {
+            if (missing) {
+                throw new CorruptBatchException(path.getFileName() + " is missing");
+            }
+            if (e instanceof NoSuchFileException) {
+                throw new SegmentGoneException(path.getFileName() + " was deleted");
+            }
+            throw e;
+        }
     }
 
-    private synchronized FileChannel open() {
-        if (channel != null && channel.isOpen()) {
-            return channel;
+    private RangeReader openReader() throws IOException {
+        RangeReader current = reader;
+        return isUsable(current) ? current : reopen();
+    }
+
+    /** Interrupting a reading thread closes a local file, which must then be reopened. */
+    private static boolean isUsable(RangeReader reader) {
+        return reader instanceof LocalFile local ? local.channel().isOpen() : reader != null;
+    }
+
+    private synchronized RangeReader reopen() throws IOException {
+        if (!isUsable(reader)) {
+            reader = writable ? LocalFile.openWritable(path) : store.open(path);
         }
+        return reader;
+    }
+
+    /** Returns whether ranges of the file can be sent with sendfile. */
+    public boolean isLocal() throws IOException {
+        return reader() instanceof LocalFile;
+    }
+
+    /** Returns the channel for sendfile and for the active segment's writer. The file must be {@linkplain #isLocal local}. */
+    @Override
+    public FileChannel channel() {
         try {
-            channel = writable
-                    ? FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                    : FileChannel.open(path, StandardOpenOption.READ);
-            return channel;
+            return ((LocalFile) openReader()).channel();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Fsyncs the data of a file that was appended to. */
+    public void force() throws IOException {
+        channel().force(false);
+    }
+
+    /** Removes everything after {@code size} from a file that was appended to, and fsyncs its data and metadata. */
+    void truncateAndForce(long size) throws IOException {
+        FileChannel channel = channel();
+        if (channel.size() > size) {
+            channel.truncate(size);
+        }
+        channel.force(true);
     }
 
     /** Acquires a reference. Returns false if the file has been closed. */
@@ -143,8 +200,8 @@ public final class SegmentFile implements FileSource {
             mapping = null;
         }
         try {
-            if (channel != null) {
-                channel.close();
+            if (reader != null) {
+                reader.close();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -153,15 +210,9 @@ public final class SegmentFile implements FileSource {
 
     /** Fills {@code target} from {@code position}. Blocks if the pages are not in memory. */
     public void readFully(ByteBuffer target, long position) throws IOException {
-        FileChannel from = checkedChannel();
-        long at = position;
-        while (target.hasRemaining()) {
-            int n = from.read(target, at);
-            if (n < 0) {
-                throw new CorruptBatchException(
-                        path.getFileName() + " ends before position " + (at + target.remaining()));
-            }
-            at += n;
+        long end = position + target.remaining();
+        if (!reader().read(target, position)) {
+            throw new CorruptBatchException(path.getFileName() + " ends before position " + end);
         }
     }
 
@@ -196,7 +247,7 @@ public final class SegmentFile implements FileSource {
     }
 
     /**
-     * Returns the file's memory mapping. The caller must hold a reference while it uses the mapping or any range of it.
+     * Returns the file's memory mapping, which covers nothing if the file is not local. The caller must hold a reference while it uses the mapping or any range of it.
      */
     public FileMapping mapping() throws IOException {
         FileMapping mapped = mapping;
@@ -205,23 +256,8 @@ public final class SegmentFile implements FileSource {
 
     private synchronized FileMapping map() throws IOException {
         if (mapping == null) {
-            mapping = FileMapping.of(checkedChannel());
+            mapping = reader() instanceof LocalFile local ? FileMapping.of(local.channel()) : FileMapping.NONE;
         }
         return mapping;
-    }
-
-    /** The open channel, as {@link #channel}; a file that was deleted before it was opened is a segment that is gone. */
-    public FileChannel checkedChannel() throws IOException {
-        try {
-            return channel();
-        } catch (UncheckedIOException e) {
-            if (missing) {
-                throw new CorruptBatchException(path.getFileName() + " is missing");
-            }
-            if (e.getCause() instanceof NoSuchFileException) {
-                throw new SegmentGoneException(path.getFileName() + " was deleted");
-            }
-            throw e.getCause();
-        }
     }
 }

@@ -32,11 +32,11 @@ public final class ManifestFile {
             files.refuseFirstVersion();
         }
         Path path = files.manifest();
-        Path making = path.resolveSibling(path.getFileName() + LogFiles.TEMPORARY);
-        Files.writeString(making, manifest.text(), StandardCharsets.ISO_8859_1);
-        DurableFiles.force(making);
+        Path temporary = path.resolveSibling(path.getFileName() + LogFiles.TEMPORARY);
+        Files.writeString(temporary, manifest.text(), StandardCharsets.ISO_8859_1);
+        DurableFiles.force(temporary);
         step.done();
-        Files.move(making, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         step.done();
         DurableFiles.force(files.directory());
     }

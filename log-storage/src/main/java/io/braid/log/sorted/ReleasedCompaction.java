@@ -1,6 +1,8 @@
 package io.braid.log.sorted;
 
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.files.LogFiles;
@@ -8,11 +10,9 @@ import io.braid.log.index.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -63,9 +63,10 @@ public final class ReleasedCompaction {
     }
 
     /** Visits a file's contents like {@link SortedFile#forEach}. */
-    public static void forEach(Path file, int logTag, SortedFile.Visitor visitor) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            EntryScanner scanner = new EntryScanner(channel, logTag);
+    public static void forEach(SegmentStore store, Path file, int logTag, SortedFile.Visitor visitor)
+            throws IOException {
+        try (RangeReader reader = store.open(file)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
             scanner.holdWhole();
             PartitionKey last = null;
             while (next(scanner, visitor)) {

@@ -1,14 +1,14 @@
 package io.braid.log.sorted;
 
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.SegmentInfo;
 import io.braid.protocol.records.BatchHeader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,36 +44,36 @@ public final class SortedFile implements AutoCloseable {
 
     private static final ByteBuffer NO_TABLE = ByteBuffer.allocate(0);
 
-    private final FileChannel channel;
+    private final RangeReader reader;
     private final Path path;
     private final int logTag;
     private final long size;
     private final Optional<SortedFormat.Header> header;
     private ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
 
-    private SortedFile(FileChannel channel, Path path, int logTag) throws IOException {
-        this.channel = channel;
+    private SortedFile(RangeReader reader, Path path, int logTag) throws IOException {
+        this.reader = reader;
         this.path = path;
         this.logTag = logTag;
-        this.size = channel.size();
+        this.size = reader.size();
         this.header = size < SortedFormat.HEADER_BYTES
                 ? Optional.empty()
                 : Optional.ofNullable(SortedFormat.header(read(0, SortedFormat.HEADER_BYTES), logTag, size));
     }
 
-    public static SortedFile open(Path path, int logTag) throws IOException {
-        FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
+    public static SortedFile open(SegmentStore store, Path path, int logTag) throws IOException {
+        RangeReader reader = store.open(path);
         try {
-            return new SortedFile(channel, path, logTag);
+            return new SortedFile(reader, path, logTag);
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            reader.close();
             throw e;
         }
     }
 
     /** Returns the log tag in a file's header, or empty if the header is corrupt. */
-    public static OptionalInt logTag(Path path) throws IOException {
-        try (SortedFile file = open(path, 0)) {
+    public static OptionalInt logTag(SegmentStore store, Path path) throws IOException {
+        try (SortedFile file = open(store, path, 0)) {
             return file.size < SortedFormat.HEADER_BYTES
                     ? OptionalInt.empty()
                     : SortedFormat.logTag(file.read(0, SortedFormat.HEADER_BYTES));
@@ -133,12 +133,12 @@ public final class SortedFile implements AutoCloseable {
     }
 
     /** Visits the contents of a sorted segment file written by any release. */
-    public static void forEach(Path file, int logTag, Visitor visitor) throws IOException {
+    public static void forEach(SegmentStore store, Path file, int logTag, Visitor visitor) throws IOException {
         if (ReleasedCompaction.is(file)) {
-            ReleasedCompaction.forEach(file, logTag, visitor);
+            ReleasedCompaction.forEach(store, file, logTag, visitor);
             return;
         }
-        try (SortedFile opened = open(file, logTag)) {
+        try (SortedFile opened = open(store, file, logTag)) {
             opened.forEach(visitor);
         }
     }
@@ -275,16 +275,14 @@ public final class SortedFile implements AutoCloseable {
             buffer = ByteBuffer.allocate(Math.max(length, 2 * buffer.capacity()));
         }
         buffer.clear().limit(length);
-        while (buffer.hasRemaining()) {
-            if (channel.read(buffer, position + buffer.position()) < 0) {
-                throw new EOFException(path + " ends before " + (position + length));
-            }
+        if (!reader.read(buffer, position)) {
+            throw new EOFException(path + " ends before " + (position + length));
         }
         return buffer.flip();
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        reader.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.log.table;
 
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.rows.Attributes;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
@@ -24,7 +25,8 @@ final class CheckpointReader {
     }
 
     static Checkpoint read(Path path, long producerMaxBytes, long producerSeed) throws IOException {
-        try (RowFile file = RowFile.open(path, CheckpointFormat.MAGIC, CheckpointFormat.KNOWN, IOException::new)) {
+        try (RowFile file = RowFile.open(
+                SegmentStore.LOCAL, path, CheckpointFormat.MAGIC, CheckpointFormat.KNOWN, IOException::new)) {
             return new CheckpointReader(file, producerMaxBytes, producerSeed).read();
         }
     }

@@ -57,7 +57,7 @@ public final class GroupFlusher implements LogFlusher {
     }
 
     /** Resets the position after recovery or truncation, when the entire log is on disk. Shard thread only. */
-    public void reset(long nextLsn, long place) {
+    public void reset(long nextLsn, long logPosition) {
         synchronized (forcing) {
             synchronized (dirty) {
                 dirty.clear();
@@ -66,7 +66,7 @@ public final class GroupFlusher implements LogFlusher {
             appendedLsn = nextLsn;
             flushedLsn = nextLsn;
             flushedBytes = appendedBytes;
-            forcedPlace = place;
+            forcedPlace = logPosition;
         }
     }
 
@@ -95,8 +95,8 @@ public final class GroupFlusher implements LogFlusher {
     }
 
     /** Records that all entries below {@code nextLsn} are in the page cache. Shard thread only. */
-    public void onAppended(long nextLsn, long place, long bytes) {
-        appendedPlace = place;
+    public void onAppended(long nextLsn, long logPosition, long bytes) {
+        appendedPlace = logPosition;
         totalBytes += bytes;
         appendedBytes = totalBytes;
         appendedLsn = nextLsn;
@@ -135,19 +135,19 @@ public final class GroupFlusher implements LogFlusher {
                 throw new IOException("an earlier fsync failed", failure);
             }
             long lsn = appendedLsn;
-            long place = appendedPlace;
+            long logPosition = appendedPlace;
             long bytes = appendedBytes;
             long started = System.nanoTime();
             try {
                 forceAll();
-                mark.write(place);
+                mark.write(logPosition);
             } catch (IOException | RuntimeException e) {
                 failure = e instanceof IOException io ? io : new IOException(e);
                 failures.onFailed(failure);
                 throw failure;
             }
             events.onFlushed(shard, bytes - flushedBytes, System.nanoTime() - started);
-            forcedPlace = place;
+            forcedPlace = logPosition;
             flushedBytes = bytes;
             flushedLsn = lsn;
             return lsn;
@@ -167,7 +167,7 @@ public final class GroupFlusher implements LogFlusher {
         for (Dirty file : files) {
             if (file.file.tryRetain()) {
                 try {
-                    file.file.channel().force(false);
+                    file.file.force();
                 } finally {
                     file.file.release();
                 }

@@ -60,24 +60,24 @@ public final class SegmentPreallocator {
     /** Returns a background task that creates the file. */
     public Runnable make(NextFile next, long nowMs) {
         working = true;
-        int asked = round.get();
-        return () -> make(next, nowMs, asked);
+        int scheduledRound = round.get();
+        return () -> make(next, nowMs, scheduledRound);
     }
 
-    private boolean isOver(int asked) {
-        return stopped || asked != round.get();
+    private boolean isOver(int scheduledRound) {
+        return stopped || scheduledRound != round.get();
     }
 
-    private void make(NextFile next, long nowMs, int asked) {
+    private void make(NextFile next, long nowMs, int scheduledRound) {
         try {
             Path file = next.queue().resolve("ready-" + made.incrementAndGet() + ChronicleFiles.PREALLOCATED_SUFFIX);
             Preallocation.allocate(file, next.bytes(), SegmentWriter.fileBytes(next.bytes()));
-            if (isOver(asked) || ready.getAndSet(new Ready(file, next.queue(), next.bytes())) != null) {
+            if (isOver(scheduledRound) || ready.getAndSet(new Ready(file, next.queue(), next.bytes())) != null) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException | RuntimeException e) {
             notBeforeMs = nowMs + FULL_DISK_BACKOFF_MS;
-            if (e instanceof LogFullException || !isOver(asked)) {
+            if (e instanceof LogFullException || !isOver(scheduledRound)) {
                 directory.onWorkFailed(e);
             }
         } finally {

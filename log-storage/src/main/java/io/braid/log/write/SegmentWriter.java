@@ -1,5 +1,6 @@
 package io.braid.log.write;
 
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.LogPosition;
@@ -115,12 +116,13 @@ public final class SegmentWriter implements AutoCloseable {
      * one.
      *
      * @param allocatedBytes the allocated size of the file; the rest is a hole
+     * @param store opens the index once the segment is sealed
      */
-    public SegmentFile start(int segment, long allocatedBytes) throws IOException {
+    public SegmentFile start(int segment, long allocatedBytes, SegmentStore store) throws IOException {
         pagesAhead.leave();
         cycle.segment(segment);
         rollNow();
-        SegmentFile file = SegmentFile.active(cycleFile(directory, segment));
+        SegmentFile file = SegmentFile.active(store, cycleFile(directory, segment));
         channel = file.channel();
         pagesAhead.start(channel, allocatedBytes);
         return file;

@@ -3,6 +3,7 @@ package io.braid.log.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.log.disk.SegmentStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class RowFileTest {
     }
 
     private static RowFile open(Path file) throws IOException {
-        return RowFile.open(file, MAGIC, KNOWN, DamagedException::new);
+        return RowFile.open(SegmentStore.LOCAL, file, MAGIC, KNOWN, DamagedException::new);
     }
 
     private static void readAll(Path file, int rows, int longRows) throws IOException {

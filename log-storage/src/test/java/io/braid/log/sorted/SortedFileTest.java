@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.compact.Keyed;
 import io.braid.log.disk.FileStep;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
@@ -109,12 +110,12 @@ class SortedFileTest {
         try (ScratchDirectory directory = new ScratchDirectory()) {
             Path file = write(directory.path(), 7, all);
             Found found = new Found();
-            SortedFile.forEach(file, TAG, found);
+            SortedFile.forEach(SegmentStore.LOCAL, file, TAG, found);
             assertThat(found.damage).isEmpty();
             assertThat(found.all).isEqualTo(all);
             byte[] bytes = Files.readAllBytes(file);
-            try (SegmentIndex index = IndexFile.open(file, () -> {});
-                    SortedFile opened = SortedFile.open(file, TAG)) {
+            try (SegmentIndex index = IndexFile.open(SegmentStore.LOCAL, file, () -> {});
+                    SortedFile opened = SortedFile.open(SegmentStore.LOCAL, file, TAG)) {
                 index.verify();
                 assertThat(opened.info()).contains(index.info());
                 assertThat(index.info()).isEqualTo(info(7).endingAt(index.info().endPosition()));
@@ -163,7 +164,7 @@ class SortedFileTest {
             }
             Files.write(file, bytes);
             Found found = new Found();
-            SortedFile.forEach(file, TAG, found);
+            SortedFile.forEach(SegmentStore.LOCAL, file, TAG, found);
             int missing = 0;
             for (var one : all.entrySet()) {
                 List<Entry> left = found.all.getOrDefault(one.getKey(), List.of());
@@ -202,7 +203,7 @@ class SortedFileTest {
             Path file = write(directory.path(), 7, all);
             byte[] written = Files.readAllBytes(file);
             int end;
-            try (SortedFile opened = SortedFile.open(file, TAG)) {
+            try (SortedFile opened = SortedFile.open(SegmentStore.LOCAL, file, TAG)) {
                 end = (int) opened.info().orElseThrow().endPosition() - SortedFormat.HEADER_BYTES;
             }
             for (boolean required : new boolean[] {false, true}) {
@@ -218,7 +219,7 @@ class SortedFileTest {
                                 TAG));
                 Files.write(file, more.array());
                 Found found = new Found();
-                SortedFile.forEach(file, TAG, found);
+                SortedFile.forEach(SegmentStore.LOCAL, file, TAG, found);
                 assertThat(found.all).isEqualTo(all);
                 assertThat(found.damage.isEmpty()).isEqualTo(!required);
             }
