@@ -11,7 +11,10 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBrok
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Asks which brokers there are, and which of them is responsible. Stateless; methods are called on the event loop, and futures complete there. */
+/**
+ * Requests for the list of brokers and for coordinators. Stateless; methods are called, and futures complete, on the
+ * event loop.
+ */
 @Internal
 public final class BrokerRequests {
     private static final int FIND_VERSIONS = 6;
@@ -19,7 +22,7 @@ public final class BrokerRequests {
 
     private BrokerRequests() {}
 
-    /** The ids of all brokers that are alive. */
+    /** Fetches the ids of all live brokers. */
     public static CompletableFuture<List<Integer>> all(BrokerLink link, Duration timeout) {
         return MetadataRequests.send(link, List.of(), false, timeout).thenApply(answer -> answer.brokers().stream()
                 .map(MetadataResponseBroker::nodeId)
@@ -28,9 +31,10 @@ public final class BrokerRequests {
     }
 
     /**
-     * The coordinator of a group or a transactional id. Fails with Kafka's exception of the error that the broker answers.
+     * Finds the coordinator of a group or a transactional id. The future fails with the Kafka exception for the
+     * broker's error.
      *
-     * @param key the group, or the transactional id
+     * @param key the group id or transactional id
      */
     public static CompletableFuture<BrokerNode> coordinator(
             BrokerLink link, Coordinator.Kind kind, String key, Duration timeout) {

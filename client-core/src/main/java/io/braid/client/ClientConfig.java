@@ -15,27 +15,28 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How a client reaches its cluster. Immutable.
+ * The settings for connecting to a cluster. Immutable.
  *
- * @param bootstrap where to begin, and where to begin again when no known broker answers
- * @param clientId in the header of every request: brokers show it in logs and metrics
- * @param requestTimeout how long an answer is waited for before the connection is given up
- * @param connectTimeout for a connection, and again for its TLS handshake, the versions, and each step of a login
- * @param reconnectBackoff the first pause after a connection failed; it doubles up to {@code reconnectBackoffMax}, and is
- *     spread by a fifth up and down
- * @param reconnectBackoffMax the longest pause
- * @param metadataMaxAge how old the map of a Kafka cluster may become; a Braid cluster tells of changes
- * @param retryBackoff the first pause after a request failed with an error that passes; it doubles up to {@code
- *     retryBackoffMax}
- * @param retryBackoffMax the longest such pause
- * @param autoCreateTopics whether a topic in use that does not exist may be made, if the cluster allows that too
- * @param watch whether to use the metadata watch where brokers offer it
- * @param tls makes connections TLS ones
- * @param verifyHostname whether a broker's certificate must name its host
- * @param sasl how to log in
- * @param eventLoops the thread to use; without, all clients of the process share one
- * @param routingListener hears of each new routing table, on the client's thread: for tools and tests that look at how current
- *     it is. It must not block; what it throws is logged and otherwise ignored
+ * @param bootstrap the addresses for the initial connection, also used when no known broker responds
+ * @param clientId the id sent with every request, which brokers show in logs and metrics
+ * @param requestTimeout how long to wait for a response before closing the connection
+ * @param connectTimeout the timeout for connecting; it also applies separately to the TLS handshake, version
+ *     negotiation and each authentication step
+ * @param reconnectBackoff the initial delay before reconnecting; it doubles up to {@code reconnectBackoffMax}, with
+ *     20% jitter
+ * @param reconnectBackoffMax the maximum delay before reconnecting
+ * @param metadataMaxAge the maximum age of metadata from a Kafka cluster; a Braid cluster pushes changes
+ * @param retryBackoff the initial delay before retrying after a retriable error; it doubles up to
+ *     {@code retryBackoffMax}
+ * @param retryBackoffMax the maximum delay before a retry
+ * @param autoCreateTopics whether missing topics are created on first use, if the cluster also allows it
+ * @param watch whether to use the metadata watch if the brokers support it
+ * @param tls the TLS context, or empty for plaintext
+ * @param verifyHostname whether a broker's certificate must match its host name
+ * @param sasl the SASL login, or empty for none
+ * @param eventLoops the event loop to use, or empty for the one that all clients in the process share
+ * @param routingListener receives each new routing table on the client's event loop, for tools and tests that
+ *     measure metadata freshness. It must not block, and its exceptions are logged and ignored.
  */
 public record ClientConfig(
         List<HostPort> bootstrap,
@@ -55,11 +56,11 @@ public record ClientConfig(
         Optional<EventLoops> eventLoops,
         Consumer<RoutingTable> routingListener) {
 
-    /** One address. */
+    /** A host and port. */
     public record HostPort(String host, int port) {
         public HostPort {
             if (host.isEmpty() || port < 1 || port > 65_535) {
-                throw new IllegalArgumentException("not an address: " + host + ":" + port);
+                throw new IllegalArgumentException("invalid address: " + host + ":" + port);
             }
         }
     }
@@ -80,7 +81,7 @@ public record ClientConfig(
 
     private static void positive(String name, Duration value) {
         if (value.isZero() || value.isNegative() || value.compareTo(Duration.ofDays(7)) > 0) {
-            throw new IllegalArgumentException(name + " must be above 0 and at most 7 days: " + value);
+            throw new IllegalArgumentException(name + " must be positive and at most 7 days: " + value);
         }
     }
 
@@ -88,14 +89,14 @@ public record ClientConfig(
         positive(name, first);
         positive(name + "Max", max);
         if (max.compareTo(first) < 0) {
-            throw new IllegalArgumentException(name + "Max must not be below " + name + ": " + max + " < " + first);
+            throw new IllegalArgumentException(name + "Max must not be less than " + name + ": " + max + " < " + first);
         }
     }
 
     /**
-     * Settings with their defaults.
+     * Returns a builder with the default settings.
      *
-     * @param bootstrap {@code host:port}, several separated by commas; a host with colons stands in brackets
+     * @param bootstrap a comma-separated list of {@code host:port} pairs, with IPv6 addresses in brackets
      */
     public static Builder builder(String bootstrap) {
         return new Builder(parse(bootstrap));
@@ -108,17 +109,17 @@ public record ClientConfig(
             try {
                 URI uri = new URI("braid://" + one);
                 if (uri.getHost() == null || uri.getPort() < 1) {
-                    throw new IllegalArgumentException("not an address (host:port): \"" + one + "\"");
+                    throw new IllegalArgumentException("invalid address, expected host:port: \"" + one + "\"");
                 }
                 addresses.add(new HostPort(uri.getHost(), uri.getPort()));
             } catch (URISyntaxException e) {
-                throw new IllegalArgumentException("not an address (host:port): \"" + one + "\"", e);
+                throw new IllegalArgumentException("invalid address, expected host:port: \"" + one + "\"", e);
             }
         }
         return addresses;
     }
 
-    /** Collects settings; not thread-safe. */
+    /** Builds a {@link ClientConfig}. Not thread-safe. */
     public static final class Builder {
         private final List<HostPort> bootstrap;
         private String clientId = "braid-client";
@@ -184,9 +185,9 @@ public record ClientConfig(
         }
 
         /**
-         * Makes connections TLS ones.
+         * Enables TLS.
          *
-         * @param context for clients; with a key of its own it authenticates by certificate
+         * @param context a client context; if it has a private key, the client authenticates with its certificate
          */
         public Builder tls(SslContext context, boolean verifiesHostname) {
             tls = Optional.of(context);
@@ -199,7 +200,7 @@ public record ClientConfig(
             return this;
         }
 
-        /** A thread that the caller closes, after the clients that use it. */
+        /** Sets the event loop. You must close it after the clients that use it. */
         public Builder eventLoops(EventLoops loops) {
             eventLoops = Optional.of(loops);
             return this;
@@ -211,9 +212,9 @@ public record ClientConfig(
         }
 
         /**
-         * The settings.
+         * Validates and returns the settings.
          *
-         * @throws IllegalArgumentException naming the setting that is out of its range
+         * @throws IllegalArgumentException if a setting is out of range
          */
         public ClientConfig build() {
             return new ClientConfig(

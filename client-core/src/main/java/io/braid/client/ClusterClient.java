@@ -29,25 +29,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's view of a cluster: who leads what, and connections to the brokers. The base of producers and consumers.
+ * Maintains a client's routing table and its connections to the brokers. Producers and consumers are built on it.
  *
- * <p>Everything that changes is owned by one event loop. Methods say whether they may be called from elsewhere; listeners and
- * futures are called on the event loop, and must not block it.
+ * <p>All mutable state is owned by one event loop. Each method states whether it may be called on other threads.
+ * Listeners run and futures complete on the event loop, so they must not block.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 @Internal
 public final class ClusterClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
-    /** Hears of what happens to the cluster, on the event loop. */
+    /** Receives cluster events on the event loop. */
     public interface Listener {
-        /** The routing table changed. */
+        /** Called when the routing table has changed. */
         void onRouting(RoutingTable table);
 
-        /** A connection to a broker is ready for use. */
+        /** Called when a connection to a broker is ready. */
         void onReady(BrokerLink link);
 
-        /** A connection was lost or could not be made; {@link BrokerLink#retryInNs} says when to try again. */
+        /**
+         * Called when a connection is lost or cannot be established. {@link BrokerLink#retryInNs} returns the backoff.
+         */
         void onDown(BrokerLink link, Throwable cause);
     }
 
@@ -83,7 +85,10 @@ public final class ClusterClient implements AutoCloseable {
                 });
     }
 
-    /** Begins to connect, and returns at once: a cluster that cannot be reached shows in what is asked of it. */
+    /**
+     * Creates a client that connects in the background. This method does not block; an unreachable cluster only affects
+     * later calls.
+     */
     public static ClusterClient open(ClientConfig config) {
         ClusterClient client = new ClusterClient(config);
         client.eventLoop.execute(() -> {
@@ -102,36 +107,36 @@ public final class ClusterClient implements AutoCloseable {
         return config;
     }
 
-    /** The thread that owns this client's connections and calls back. */
+    /** Returns the event loop that owns this client's connections and runs its callbacks. */
     public EventLoop eventLoop() {
         return eventLoop;
     }
 
-    /** The newest table; any thread. */
+    /** Returns the current routing table. May be called on any thread. */
     public RoutingTable routing() {
         return state.table();
     }
 
-    /** Any thread; the listener hears of what comes after. */
+    /** Adds a listener for future events. May be called on any thread. */
     public void addListener(Listener listener) {
         eventLoop.execute(() -> state.addListener(listener));
     }
 
-    /** Any thread; takes effect soon. */
+    /** Removes a listener asynchronously. May be called on any thread. */
     public void removeListener(Listener listener) {
         execute(() -> state.removeListener(listener));
     }
 
     /**
-     * Takes a topic into use; any thread. Completes on the event loop when the topic is known, however long that takes: the
-     * caller sets a limit. Fails with Kafka's TopicAuthorizationException or InvalidTopicException, with an
-     * AuthenticationException, or with an IllegalStateException when the client is closed.
+     * Starts tracking a topic. May be called on any thread. The future completes on the event loop when the topic is
+     * known; it has no timeout, so the caller must set one. It fails with a TopicAuthorizationException, an
+     * InvalidTopicException or an AuthenticationException, or with an IllegalStateException if the client is closed.
      */
     public CompletableFuture<TopicRoute> use(String topic) {
         Optional<TopicRoute> known = state.table().topic(topic);
         if (known.isPresent()) {
             execute(
-                    () -> { // behind a release that is on its way
+                    () -> { // runs after any pending release
                         if (state.use(topic)) {
                             follower.wake();
                         }
@@ -156,12 +161,12 @@ public final class ClusterClient implements AutoCloseable {
         return result;
     }
 
-    /** Stops using a topic and discards its route. Any thread. */
+    /** Stops tracking a topic and discards its route. May be called on any thread. */
     public void release(String topic) {
         release(List.of(topic));
     }
 
-    /** Ends the use of topics: their routes are forgotten. Any thread. */
+    /** Stops tracking topics and discards their routes. May be called on any thread. */
     public void release(Collection<String> topics) {
         execute(() -> {
             follower.forget(topics);
@@ -170,14 +175,14 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Asks a broker how many partitions a topic has, once one is reached; empty when it does not exist as far as that broker
-     * knows. Nothing is taken into use or made by it. Any thread; completes on the event loop. Fails with a TimeoutException when
-     * there is no answer within {@code requestTimeout}, with an ApiException when the topic may not be seen, or with an
-     * IllegalStateException when the client is closed.
+     * Fetches a topic's partition count from any broker, without tracking or creating the topic. The result is empty if
+     * that broker does not know the topic. May be called on any thread; the future completes on the event loop. It
+     * fails with a TimeoutException after {@code requestTimeout}, with an ApiException if access is denied, or with an
+     * IllegalStateException if the client is closed.
      */
     public CompletableFuture<OptionalInt> countPartitions(String topic) {
         return ask(
-                "of topic " + topic,
+                "the partition count of topic " + topic,
                 link -> TopicPages.offered(link)
                         ? TopicPages.partitionCount(link, topic, config.requestTimeout())
                         : MetadataRequests.send(link, List.of(topic), false, config.requestTimeout())
@@ -185,18 +190,18 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Asks any broker, once one is reached, and again after a failure that may pass. Any thread; the question is put, and the
-     * answer completes, on the event loop. Fails with a TimeoutException when there is no answer within {@code requestTimeout}, with
-     * the question's own ApiException that does not pass, with an AuthenticationException when a broker does not let the client in, or
-     * with an IllegalStateException when the client is closed.
+     * Sends a request to any reachable broker, and retries after retriable errors. May be called on any thread; the
+     * function runs, and the future completes, on the event loop. The future fails with a TimeoutException after
+     * {@code requestTimeout}, with the request's non-retriable ApiException, with an AuthenticationException if a
+     * broker rejects the client, or with an IllegalStateException if the client is closed.
      *
-     * @param about for the message of the TimeoutException: "no broker told ..."
+     * @param about completes the timeout message "no broker reported ..."
      */
     public <T> CompletableFuture<T> ask(String about, Function<BrokerLink, CompletableFuture<T>> question) {
         return ask(this::anyLink, about, question);
     }
 
-    /** As {@link #ask}, but one broker, which is waited for when it is away or not known yet. */
+    /** Like {@link #ask}, but sends to a specific broker, and waits for it if it is unreachable or not yet known. */
     public <T> CompletableFuture<T> askBroker(
             int brokerId, String about, Function<BrokerLink, CompletableFuture<T>> question) {
         return ask(nowNs -> link(brokerId, nowNs).filter(BrokerLink::ready), about, question);
@@ -228,7 +233,7 @@ public final class ClusterClient implements AutoCloseable {
             result.completeExceptionally(new IllegalStateException("the client is closed"));
         } else if (nowNs - deadlineNs >= 0) {
             result.completeExceptionally(
-                    new TimeoutException("no broker told " + about + " within " + config.requestTimeout()));
+                    new TimeoutException("no broker reported " + about + " within " + config.requestTimeout()));
         } else if (link.isEmpty() && refusal.isPresent()) {
             result.completeExceptionally(refusal.get());
         } else if (link.isEmpty()) {
@@ -250,7 +255,7 @@ public final class ClusterClient implements AutoCloseable {
     private static <T> CompletableFuture<T> put(Function<BrokerLink, CompletableFuture<T>> question, BrokerLink link) {
         try {
             return question.apply(link);
-        } catch (RuntimeException e) { // such as a request that the broker does not speak
+        } catch (RuntimeException e) { // for example, the broker does not support the request
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -261,13 +266,19 @@ public final class ClusterClient implements AutoCloseable {
 
     // ---- on the event loop
 
-    /** The link to a broker of the table, which is begun if there is none; empty when the broker is not in the table. */
+    /**
+     * Returns the link to a broker and starts connecting if necessary. Returns empty if the broker is not in the
+     * routing table.
+     */
     public Optional<BrokerLink> link(int brokerId, long nowNs) {
         BrokerNode node = state.table().brokers().get(brokerId);
         return node == null || closed ? Optional.empty() : Optional.of(links.to(node, nowNs));
     }
 
-    /** A ready link to any broker; when there is none one is begun, and listeners will hear of it. */
+    /**
+     * Returns a ready link to any broker. If there is none, starts connecting and notifies the listeners when a link is
+     * ready.
+     */
     public Optional<BrokerLink> anyLink(long nowNs) {
         List<BrokerNode> nodes = new ArrayList<>(state.table().brokers().values());
         Collections.shuffle(nodes, random);
@@ -282,36 +293,36 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * A link that nobody else uses, for requests whose answers others should not wait behind, or that should not wait behind
-     * others'. It is not begun yet, is the caller's to close, and outlives the broker's place in the table.
+     * Creates a dedicated link, for requests that must not delay other requests or be delayed by them. The caller must
+     * connect and close it. It stays open even if the broker leaves the routing table.
      */
     public BrokerLink ownLink(BrokerNode to, BrokerLink.Listener listener) {
         return links.make(to, listener);
     }
 
-    /** An error says that the table is old: it is renewed, soon. */
+    /** Schedules a refresh of the routing table after an error has shown it to be stale. */
     public void refresh() {
         follower.refresh();
     }
 
-    /** What an error told of a partition's leader, and of where brokers are (KIP-951). Older news change nothing. */
+    /** Applies a leader hint and broker endpoints from an error response (KIP-951). Older epochs are ignored. */
     public void hint(String topic, int partition, int leader, int leaderEpoch, Collection<BrokerNode> nodes) {
         state.publish(state.table().withBrokers(nodes).withLeader(topic, partition, leader, leaderEpoch));
     }
 
-    /** An answer showed the metadata version of the broker that sent it. */
+    /** Reports the metadata version that a broker included in a response. */
     public void seen(BrokerLink from, long metadataVersion) {
         if (metadataVersion > state.table().version()) {
             follower.seen(from, metadataVersion);
         }
     }
 
-    /** Whether the table is kept by the metadata watch: whether this is a Braid cluster that offers it. */
+    /** Returns whether the metadata watch maintains the routing table, which requires a Braid cluster. */
     public boolean watching() {
         return follower.watching();
     }
 
-    // ---- end
+    // ---- closing
 
     private boolean execute(Runnable task) {
         if (closed) {
@@ -320,12 +331,15 @@ public final class ClusterClient implements AutoCloseable {
         try {
             eventLoop.execute(task);
             return true;
-        } catch (RejectedExecutionException e) { // the thread was closed under us
+        } catch (RejectedExecutionException e) { // the event loop was shut down concurrently
             return false;
         }
     }
 
-    /** Closes all connections, without waiting; what is in flight fails. Any thread; a second call does nothing. */
+    /**
+     * Closes all connections without blocking, and fails in-flight requests. May be called on any thread; further calls
+     * have no effect.
+     */
     @Override
     public void close() {
         boolean first = execute(() -> {
@@ -339,7 +353,7 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /** Gives up connections to brokers that are not alive any more. */
+    /** Closes the connections to brokers that are no longer alive. */
     private final class DeadBrokers implements Listener {
         @Override
         public void onRouting(RoutingTable table) {
@@ -353,7 +367,7 @@ public final class ClusterClient implements AutoCloseable {
         public void onDown(BrokerLink link, Throwable cause) {}
     }
 
-    /** Whoever the settings name: what it does wrong must not hold up the others. */
+    /** Calls the application's routing listener, and keeps its exceptions from affecting the other listeners. */
     private final class Outsider implements Listener {
         @Override
         public void onRouting(RoutingTable table) {

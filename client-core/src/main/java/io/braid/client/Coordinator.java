@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the coordinator of a group or of a transactional id is, and connections to it: found when they are first needed, and again
- * when they are lost or the broker says that it is another. They are the owner's own, since an answer that a fetch or a join waits
- * for would hold up what stands behind it. Owned by the event loop.
+ * Finds the coordinator of a group or transactional id and connects to it. The lookup happens on first use, and again
+ * when a connection is lost or the coordinator moves. The connections are dedicated, because a waiting fetch or join
+ * would delay the requests after it. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 @Internal
 public final class Coordinator implements BrokerLink.Listener, ClusterClient.Listener {
     private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
 
-    /** What a coordinator is asked for by. */
+    /** The type of key that identifies a coordinator. */
     public enum Kind {
         GROUP((byte) 0, "group"),
         TRANSACTION((byte) 1, "transactional id");
@@ -63,9 +63,11 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
     private long notBeforeNs;
 
     /**
-     * @param key the group, or the transactional id
-     * @param wake something changed: ask again for what is needed
-     * @param fatal the coordinator cannot be reached, for a reason that trying again does not mend
+     * Creates an instance that has not yet looked up its coordinator.
+     *
+     * @param key the group id or transactional id
+     * @param wake called when the state changes, so that the owner requests its link again
+     * @param fatal called when the coordinator is unreachable because of a non-retriable error
      */
     public Coordinator(
             ClusterClient cluster,
@@ -83,7 +85,10 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
         cluster.addListener(this);
     }
 
-    /** A ready connection for what is answered at once; when there is none, one is on its way. */
+    /**
+     * Returns the connection for requests with immediate responses if it is ready, and otherwise starts establishing
+     * it.
+     */
     public Optional<BrokerLink> link(long nowNs) {
         if (closed || find(nowNs).isEmpty()) {
             return Optional.empty();
@@ -92,7 +97,7 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
         return ready(link.get(), nowNs);
     }
 
-    /** A ready connection for requests whose answers may take as long as a rebalance. */
+    /** Returns the connection for requests that can take as long as a rebalance, if it is ready. */
     public Optional<BrokerLink> slowLink(long nowNs) {
         if (closed || find(nowNs).isEmpty()) {
             return Optional.empty();
@@ -106,13 +111,13 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
         return Optional.of(made).filter(BrokerLink::ready);
     }
 
-    /** Whether the connection for what is answered at once is ready, and if {@code slowly}, also the other one. */
+    /** Returns whether the regular connection is ready and, if {@code slowly} is set, also the slow connection. */
     public boolean connected(boolean slowly) {
         return link.filter(BrokerLink::ready).isPresent()
                 && (!slowly || slowLink.filter(BrokerLink::ready).isPresent());
     }
 
-    /** When to ask again for a link if nothing wakes: {@code Long.MAX_VALUE} for never. */
+    /** Returns the time of the next lookup attempt, or {@code Long.MAX_VALUE} if none is scheduled. */
     public long nextNs() {
         return node.isEmpty() && !asked && paused && !closed ? notBeforeNs : Long.MAX_VALUE;
     }
@@ -162,7 +167,7 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
         notBeforeNs = System.nanoTime() + backoff.nextNs();
     }
 
-    /** The broker is not the coordinator, or cannot be reached: looks again, after a pause. */
+    /** Discards a coordinator that has moved or is unreachable, and looks it up again after a backoff. */
     public void moved() {
         if (node.isPresent()) {
             pause();

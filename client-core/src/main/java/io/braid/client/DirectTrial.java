@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a client of a gateway can do without it: the gateway tells where the brokers are, and each of them must answer there, and be of the
- * same cluster, for an address may mean another machine here. Meanwhile the client uses the gateway. Tried once. Owned by the event loop.
+ * Checks whether a client can bypass its gateway. The gateway lists the brokers' addresses. Each broker must respond at
+ * its address with the same cluster id, because the address may refer to another machine on the client's network. The
+ * client uses the gateway in the meantime. The check runs once. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class DirectTrial implements BrokerLink.Listener {
     private static final Logger log = LoggerFactory.getLogger(DirectTrial.class);
 
@@ -32,14 +33,14 @@ final class DirectTrial implements BrokerLink.Listener {
     private boolean begun;
     private boolean over;
 
-    /** @param reached gets the brokers if all can be reached */
+    /** @param reached receives the brokers if all of them are reachable */
     DirectTrial(MetadataFollower.LinkFactory links, Duration timeout, Consumer<List<BrokerNode>> reached) {
         this.links = links;
         this.timeout = timeout;
         this.reached = reached;
     }
 
-    /** Asks a gateway, the first time that it is called; no effect with brokers that are none. */
+    /** Queries the gateway on the first call. Has no effect if the link does not lead to a gateway. */
     void begin(BrokerLink gateway) {
         if (begun
                 || over
@@ -49,7 +50,7 @@ final class DirectTrial implements BrokerLink.Listener {
         }
         begun = true;
         ask(gateway, WatchApi.DIRECT_KEY).whenComplete((answer, failure) -> {
-            begun = failure == null; // else the next connection asks
+            begun = failure == null; // after a failure, the next connection tries again
             if (failure == null && !over) {
                 connect(answer);
             }
@@ -71,7 +72,7 @@ final class DirectTrial implements BrokerLink.Listener {
     @Override
     public void onReady(BrokerLink link) {
         if (!link.versions().speaks(WatchApi.KEY)) {
-            end(link, "another kind of broker is there");
+            end(link, "the address belongs to another kind of broker");
             return;
         }
         ask(link, WatchApi.KEY).whenComplete((answer, failure) -> {
@@ -79,7 +80,7 @@ final class DirectTrial implements BrokerLink.Listener {
                 return;
             }
             if (failure != null || !answer.clusterId().equals(clusterId)) {
-                end(link, failure == null ? "another cluster is there" : failure.toString());
+                end(link, failure == null ? "the address belongs to another cluster" : failure.toString());
                 return;
             }
             good.add(link.node());
@@ -99,7 +100,7 @@ final class DirectTrial implements BrokerLink.Listener {
     }
 
     private void end(BrokerLink at, String reason) {
-        log.debug("stays behind its gateway broker={} reason={}", at.node().address(), reason);
+        log.debug("continuing to use the gateway broker={} reason={}", at.node().address(), reason);
         close();
     }
 

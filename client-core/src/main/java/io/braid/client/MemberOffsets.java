@@ -7,13 +7,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a member of a consumer group has read, to be committed by a producer in its transaction. Who the member was then comes
- * with it, so that the group refuses what a former member has read (KIP-447). Immutable.
+ * The offsets that a consumer has reached, for a producer to commit in its transaction. They include the member's
+ * identity at the time, so that the coordinator can reject offsets from a former member (KIP-447). Immutable.
  *
- * @param memberId "" for a consumer that assigns partitions by itself
- * @param epoch the member epoch (consumer protocol) or generation (classic protocol); -1 outside of the group
- * @param instanceId of a static member
- * @param offsets of the next record to read in each partition
+ * @param memberId the member id, or the empty string for a consumer with manual assignment
+ * @param epoch the member epoch (consumer protocol) or generation (classic protocol), or -1 outside the group
+ * @param instanceId the instance id of a static member
+ * @param offsets the offset of the next record to read in each partition
  */
 public record MemberOffsets(
         String groupId,

@@ -2,20 +2,20 @@ package io.braid.client;
 
 import io.braid.client.network.BrokerLink;
 
-/** How the routing table is kept current over a connection that exists. Owned by the event loop. */
+/** A strategy for keeping the routing table current over an established connection. Owned by the event loop. */
 interface MetadataDuty {
-    /** Called at every occasion; sends what is due. Returns when to call again at the latest, in nanoseconds from now. */
+    /** Sends the requests that are due. Called on every wakeup. Returns the maximum nanoseconds until the next call. */
     long poll(BrokerLink link, long nowNs);
 
-    /** The table was kept in another way until now: all topics in use are to be asked for. */
+    /** Takes over from another strategy, so all topics in use must be requested again. */
     void takeOver();
 
-    /** A new connection: nothing is on its way any more. */
+    /** Called for a new connection, on which nothing is in flight. */
     void begin();
 
-    /** Something in the table is known to be old. */
+    /** Called when the routing table is known to be stale. */
     void refresh();
 
-    /** A broker's answer showed the metadata version it has. */
+    /** Reports the metadata version that a broker included in a response. */
     void seen(BrokerLink from, long version, long nowNs);
 }

@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one connection for metadata, to whichever broker answers: those that are known, in random order, and then the
- * bootstrap addresses, again and again. Owned by the event loop.
+ * Maintains one metadata connection to any broker that responds. It cycles through the known brokers in random order,
+ * followed by the bootstrap addresses. Owned by the event loop.
  *
- * <p>It is a connection of its own because a watch that waits would hold up whatever stands behind it.
+ * <p>The connection is dedicated, because a waiting watch would delay the requests after it.
  */
 final class MetadataFollower implements BrokerLink.Listener {
     private static final Logger log = LoggerFactory.getLogger(MetadataFollower.class);
     private static final int NO_ID = -1;
 
-    /** Makes links that nobody else uses. */
+    /** Creates dedicated links. */
     interface LinkFactory {
         BrokerLink make(BrokerNode to, BrokerLink.Listener listener);
     }
@@ -63,7 +63,7 @@ final class MetadataFollower implements BrokerLink.Listener {
         this.direct = new DirectTrial(links, config.requestTimeout(), this::goTo);
     }
 
-    /** Leaves the gateway for the brokers themselves. */
+    /** Switches from the gateway to the brokers. */
     private void goTo(List<BrokerNode> brokers) {
         if (closed) {
             return;
@@ -76,19 +76,19 @@ final class MetadataFollower implements BrokerLink.Listener {
         wake();
     }
 
-    /** Makes the two ways of keeping current; each wakes the follower when something came. */
+    /** Creates the two metadata strategies. Each wakes the follower when it receives a response. */
     interface DutyFactory {
         WatchDuty watch(Runnable wake);
 
         RefreshDuty refresh(Runnable wake);
     }
 
-    /** Looks again soon, on the event loop; several calls make one look. */
+    /** Schedules a poll on the event loop. Multiple calls are coalesced. */
     void wake() {
         alarm.now();
     }
 
-    /** The routes of topics are dropped: when they come into use again, they are to be learnt anew. */
+    /** Forgets topics, so that they are fetched again if they come back into use. */
     void forget(Collection<String> topics) {
         watch.forget(topics);
     }
@@ -102,7 +102,7 @@ final class MetadataFollower implements BrokerLink.Listener {
         duty.seen(from, version, System.nanoTime());
     }
 
-    /** Whether the table is kept by the watch. */
+    /** Returns whether the watch maintains the routing table. */
     boolean watching() {
         return duty.equals(watch);
     }
@@ -167,13 +167,13 @@ final class MetadataFollower implements BrokerLink.Listener {
             return;
         }
         if (cause instanceof AuthenticationException failure) {
-            log.warn("login failed broker={} cause={}", down.node().address(), failure.toString());
+            log.warn("authentication failed broker={} cause={}", down.node().address(), failure.toString());
             state.onRefused(failure);
         }
         duty.begin();
-        down.close(); // it may be connecting anew already
+        down.close(); // it may already be reconnecting
         link = Optional.empty();
-        // The next address at once, unless all were tried: then after the pause of the last one.
+        // Try the next address immediately, or back off once all have been tried.
         long pauseNs = candidates.isEmpty() ? Math.max(1, down.retryInNs(System.nanoTime())) : 1;
         alarm.at(System.nanoTime() + pauseNs);
     }

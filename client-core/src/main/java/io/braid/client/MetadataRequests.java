@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Metadata requests as clients send them, and what their answers say of topics that cannot be used. Stateless. */
+/** Sends Metadata requests and interprets their topic errors. Stateless. */
 final class MetadataRequests {
     private static final int HIGHEST_VERSION = 12;
     private static final int FIRST_VERSION_WITH_AUTO_CREATION = 4;
@@ -30,7 +30,10 @@ final class MetadataRequests {
         return link.send(ApiKeys.METADATA.id, version, request, timeout).thenApply(MetadataResponseData.class::cast);
     }
 
-    /** Of an answer for one topic: how many partitions it has, empty when it does not exist; other errors are thrown. */
+    /**
+     * Returns the partition count from a single-topic response, or empty if the topic does not exist. Throws other
+     * errors.
+     */
     static OptionalInt partitionCount(MetadataResponseData response) {
         OptionalInt count = OptionalInt.empty();
         for (MetadataResponseTopic topic : response.topics()) {
@@ -43,7 +46,7 @@ final class MetadataRequests {
         return count;
     }
 
-    /** Ends the wait for topics that will not come. */
+    /** Fails the waiters of topics that are invalid or not authorized. */
     static void failHopeless(RoutingState state, MetadataResponseData response) {
         for (MetadataResponseTopic topic : response.topics()) {
             Errors error = Errors.forCode(topic.errorCode());

@@ -3,11 +3,11 @@ package io.braid.client;
 import java.util.Objects;
 
 /**
- * A name and some bytes that travel with a record.
+ * A key-value pair attached to a record.
  *
- * @param value may be null
+ * @param value the value, which may be null
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by nobody
+@SuppressWarnings("ArrayRecordComponent") // never compared for equality
 public record RecordHeader(String key, byte[] value) {
     public RecordHeader {
         Objects.requireNonNull(key, "key");

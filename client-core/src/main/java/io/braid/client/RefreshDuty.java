@@ -15,25 +15,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kafka's way: Metadata for topics that are new, for those that were not found, and for all in use when something is known to be
- * old, or is old. One request at a time, for {@link #AT_ONCE} topics at most. Owned by the event loop.
+ * Keeps the routing table current with Metadata requests, as Kafka clients do. It requests new topics, retries missing
+ * ones, and refreshes all topics in use when the table is stale or has reached its maximum age. It sends one request at
+ * a time, for at most {@link #AT_ONCE} topics. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class RefreshDuty implements MetadataDuty {
     private static final Logger log = LoggerFactory.getLogger(RefreshDuty.class);
 
-    /** The answer then has a megabyte, if they have few partitions. */
+    /** Results in a response of about 1 MB if the topics have few partitions. */
     static final int AT_ONCE = 10_000;
 
     private final ClientConfig config;
     private final RoutingState state;
     private final Backoff backoff;
     private final Runnable wake;
-    private final Set<String> asked = new LinkedHashSet<>(); // on their way
+    private final Set<String> asked = new LinkedHashSet<>(); // in flight
     private final Set<String> missing = new LinkedHashSet<>(); // not found, or without a leader
-    private final Set<String> old = new LinkedHashSet<>(); // left of a renewal of all
+    private final Set<String> old = new LinkedHashSet<>(); // remaining topics of a full refresh
     private boolean outstanding;
-    private boolean wanted = true; // a renewal of all
+    private boolean wanted = true; // a full refresh is needed
     private long notBeforeNs = Long.MIN_VALUE;
     private long renewedNs;
 
@@ -63,7 +64,7 @@ final class RefreshDuty implements MetadataDuty {
 
     @Override
     public void seen(BrokerLink from, long version, long nowNs) {
-        // A Kafka broker says no version; where the watch is not used, errors and age do.
+        // Kafka brokers report no version. Without the watch, errors and age trigger refreshes.
     }
 
     @Override
@@ -80,7 +81,7 @@ final class RefreshDuty implements MetadataDuty {
             missing.clear();
             old.addAll(state.inUse());
         }
-        state.takeUnasked(asked, AT_ONCE); // these need not wait for others' back-off
+        state.takeUnasked(asked, AT_ONCE); // new topics do not wait for the backoff
         RoutingState.take(old, asked, AT_ONCE);
         if (mayRepeat && (renews || !missing.isEmpty())) {
             RoutingState.take(missing, asked, AT_ONCE);

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest routing table, who hears of it, and who waits for a topic. Owned by the event loop; the table may be read by any
- * thread.
+ * Holds the current routing table, its listeners, and the futures that are waiting for topics. Owned by the event loop;
+ * any thread may read the table.
  */
 final class RoutingState {
     private static final Logger log = LoggerFactory.getLogger(RoutingState.class);
@@ -42,12 +42,12 @@ final class RoutingState {
         return inUse;
     }
 
-    /** Those in use that no broker was asked for yet; whoever asks takes them out. */
+    /** Returns the topics in use that have not been requested yet. The requester removes them. */
     Set<String> unasked() {
         return unasked;
     }
 
-    /** Takes a topic into use; returns whether it was not before. */
+    /** Starts tracking a topic. Returns false if it was already in use. */
     boolean use(String topic) {
         boolean news = inUse.add(topic);
         if (news) {
@@ -56,19 +56,19 @@ final class RoutingState {
         return news;
     }
 
-    /** Ends the use of topics: the table does not have them any more. */
+    /** Stops tracking topics and removes them from the table. */
     void release(Collection<String> topics) {
         topics.forEach(inUse::remove);
         topics.forEach(unasked::remove);
         publish(table.without(topics));
     }
 
-    /** Topics for which a broker was asked in vain are to be asked for as if they were new. */
+    /** Queues topics to be requested again after a failed request. */
     void askAgain(Collection<String> topics) {
         topics.stream().filter(inUse::contains).forEach(unasked::add);
     }
 
-    /** Takes topics that are to be asked for, as many as there is room for. */
+    /** Moves unrequested topics to a collection until it has {@code limit} elements. */
     void takeUnasked(Collection<String> into, int limit) {
         take(unasked, into, limit);
     }
@@ -95,14 +95,14 @@ final class RoutingState {
         return listeners;
     }
 
-    /** Completes when the topic is in the table; fails when it is known that it will not be. */
+    /** Returns a future that completes when the topic is in the table, or fails if the topic cannot be used. */
     CompletableFuture<TopicRoute> await(String topic) {
         return table.topic(topic)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> waiting.computeIfAbsent(topic, name -> new CompletableFuture<>()));
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same object is what "nothing changed" means
+    @SuppressWarnings("ReferenceEquality") // the same instance means that the table is unchanged
     void publish(RoutingTable next) {
         if (next == table) {
             return;
@@ -114,7 +114,7 @@ final class RoutingState {
         }
         for (TopicRoute route : awaited) {
             CompletableFuture<TopicRoute> waiter = waiting.remove(route.name());
-            if (waiter != null) { // what hangs on the others may have ended its wait
+            if (waiter != null) { // a dependent stage of another future may have removed it
                 waiter.complete(route);
             }
         }
@@ -123,7 +123,7 @@ final class RoutingState {
         }
     }
 
-    /** The topic cannot be used, for a reason that waiting does not mend. */
+    /** Fails the waiter of a topic that has a non-retriable error. */
     void fail(String topic, RuntimeException reason) {
         CompletableFuture<TopicRoute> waiter = waiting.remove(topic);
         if (waiter != null) {
@@ -134,14 +134,14 @@ final class RoutingState {
         }
     }
 
-    /** A broker does not let the client in: whoever waits hears of it, since trying again does not help. */
+    /** Fails all waiters after an authentication error, which is not retriable. */
     void onRefused(AuthenticationException reason) {
         refusal = Optional.of(reason);
         refusedNs = System.nanoTime();
         failAll(reason);
     }
 
-    /** Why a broker has not let the client in since then. */
+    /** Returns the last authentication error if it occurred at or after the given time. */
     Optional<AuthenticationException> refusedSince(long ns) {
         return refusal.filter(reason -> refusedNs - ns >= 0);
     }

@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Descriptions of topics a page at a time (DescribeTopicPartitions, KIP-966): whoever asks needs the memory of a page, however many
- * topics and partitions there are. Stateless; methods are called on the event loop, and futures complete there.
+ * Describes topics one page at a time (DescribeTopicPartitions, KIP-966), so memory use does not depend on the number
+ * of topics and partitions. Stateless; methods are called, and futures complete, on the event loop.
  */
 @Internal
 public final class TopicPages {
@@ -24,18 +24,20 @@ public final class TopicPages {
 
     private TopicPages() {}
 
-    /** Whether the broker gives pages; brokers of Kafka before 3.8 do not. */
+    /** Returns whether the broker supports paging. Kafka before 3.8 does not. */
     public static boolean offered(BrokerLink link) {
         return link.versions().speaks(ApiKeys.DESCRIBE_TOPIC_PARTITIONS.id);
     }
 
     /**
-     * Asks for a page: topics in the order of their names, each with its partitions in their order.
+     * Requests one page, ordered by topic name and then by partition.
      *
-     * @param topics names of topics; none for all
-     * @param fromTopic where the page begins, "" for the first; of {@code topics}, if there are some
-     * @param fromPartition in that topic; from behind its last one nothing of it comes
-     * @param maxPartitions in the page; the broker may give fewer
+     * @param topics the topic names, or empty for all topics
+     * @param fromTopic the topic at which the page starts, or the empty string for the first; must be in
+     *     {@code topics} if any are given
+     * @param fromPartition the first partition of that topic; if it is past the last one, no partitions of the
+     *     topic are returned
+     * @param maxPartitions the maximum number of partitions in the page; the broker may return fewer
      */
     public static CompletableFuture<DescribeTopicPartitionsResponseData> page(
             BrokerLink link,
@@ -56,16 +58,19 @@ public final class TopicPages {
                 .thenApply(DescribeTopicPartitionsResponseData.class::cast);
     }
 
-    /** How many partitions a topic has; empty when it does not exist, and fails with an ApiException when it may not be seen. */
+    /**
+     * Fetches a topic's partition count, which is empty if the topic does not exist. Fails with an ApiException if
+     * access is denied.
+     */
     static CompletableFuture<OptionalInt> partitionCount(BrokerLink link, String topic, Duration timeout) {
         return partitionCount(link, topic, 0, Integer.MAX_VALUE, timeout);
     }
 
     /**
-     * Looks for the end by a few small pages, first ever further on, then between.
+     * Finds the partition count with a few small pages, by exponential and then binary search.
      *
-     * @param there the topic has this many partitions at least
-     * @param most and this many at most; {@link Integer#MAX_VALUE} while that is not known
+     * @param there a lower bound of the count
+     * @param most an upper bound, or {@link Integer#MAX_VALUE} if none is known
      */
     private static CompletableFuture<OptionalInt> partitionCount(
             BrokerLink link, String topic, int there, int most, Duration timeout) {

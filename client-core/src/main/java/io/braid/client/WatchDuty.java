@@ -22,34 +22,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Braid's way: one watch is always on its way and tells of changes as they happen. Owned by the event loop.
+ * Keeps the routing table current with Braid's metadata watch, a long poll that is always outstanding and reports
+ * changes as they happen. Owned by the event loop.
  *
  * <pre>
- * a topic in use     is asked for
- * unasked            by an introduction, a request for new topics alone, which makes the broker answer the watch; with others that
- *                    came meanwhile, so that 100,000 take ten requests
- * watched            by the watch, as far as there is room in it
- * others             again, when something is known to be old, and by age; who leads their shards the watch tells with the topics
- *                    in it
+ * topic state   how it is requested
+ * unasked       by an introduction: a request for new topics only, which also completes the
+ *               outstanding watch. New topics are batched, so 100,000 take ten requests.
+ * watched       by the watch, up to its size limit
+ * others        again when the table is stale or reaches its maximum age. The watch reports
+ *               leader changes for the shards that they share with watched topics.
  * </pre>
  *
- * <p>A topic that does not exist is asked for by Metadata too, on another connection, which may create it. A metadata version that
- * an answer to other traffic shows, and that the watch has not told of, is fetched from the broker that showed it.
+ * <p>A missing topic is also requested with Metadata on another connection, which may create it. If a response to other
+ * traffic shows a metadata version that the watch has not reported, the update is fetched from the broker that showed
+ * it.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class WatchDuty implements MetadataDuty {
     private static final Logger log = LoggerFactory.getLogger(WatchDuty.class);
     private static final int WAIT_MS = 10_000;
     private static final Duration GRACE = Duration.ofSeconds(5);
-    private static final long LAG_GRACE_NS = 30_000_000; // the watch's own news may be on their way
+    private static final long LAG_GRACE_NS = 30_000_000; // the watch response may already be in flight
     private static final long CATCH_UP_PAUSE_NS = 200_000_000;
     private static final int INTRODUCED_AT_ONCE = 10_000;
     private static final int CREATED_AT_ONCE = 10_000;
-    /** A watch of more topics is not begun anew with each introduction, but after a pause that its size makes longer. */
+    /** A larger watch is not restarted after each introduction, but after a delay proportional to its size. */
     private static final int FEW_TOPICS = 1_000;
 
-    private static final long WATCH_PAUSE_NS = 10_000; // for each topic in it
-    private static final long RENEWAL_PAUSE_NS = 20_000; // for each topic that is not
+    private static final long WATCH_PAUSE_NS = 10_000; // per watched topic
+    private static final long RENEWAL_PAUSE_NS = 20_000; // per unwatched topic
 
     private final ClientConfig config;
     private final RoutingState state;
@@ -57,14 +59,14 @@ final class WatchDuty implements MetadataDuty {
     private final Runnable wake;
     private final Supplier<Optional<BrokerLink>> any;
     private final Set<String> watched = new LinkedHashSet<>(); // in the table, or known not to exist
-    private final Set<String> others = new LinkedHashSet<>(); // the same, as it was when they were introduced
-    private final Set<String> old = new LinkedHashSet<>(); // left of a renewal of the others
-    private final Set<String> introduced = new LinkedHashSet<>(); // on their way
+    private final Set<String> others = new LinkedHashSet<>(); // like watched, but only as of their introduction
+    private final Set<String> old = new LinkedHashSet<>(); // unwatched topics that remain to be refreshed
+    private final Set<String> introduced = new LinkedHashSet<>(); // in flight
     private boolean introducing;
     private boolean watching;
     private long watchNotBeforeNs;
     private boolean watchPaused;
-    private int connection; // counts, so that answers of an earlier one are told apart
+    private int connection; // incremented to recognize responses from an earlier connection
     private boolean moveOn;
     private long notBeforeNs;
     private boolean paused;
@@ -75,7 +77,7 @@ final class WatchDuty implements MetadataDuty {
     private boolean renewalWanted;
     private long renewedNs = System.nanoTime();
 
-    // a version seen elsewhere
+    // a newer version seen on another connection
     private Optional<BrokerLink> ahead = Optional.empty();
     private long aheadVersion;
     private long catchUpAtNs;
@@ -83,7 +85,7 @@ final class WatchDuty implements MetadataDuty {
     private long caughtUpAtNs;
     private boolean caughtUpOnce;
 
-    /** @param any a ready link to some broker, if there is one; else one is begun */
+    /** @param any returns a ready link to any broker, or starts connecting if there is none */
     WatchDuty(
             ClientConfig config,
             RoutingState state,
@@ -116,12 +118,12 @@ final class WatchDuty implements MetadataDuty {
         refreshWanted = false;
     }
 
-    /** Whether the broker is behind, or refuses, so that another should be asked. */
+    /** Returns whether to switch to another broker, because this one is lagging or rejects the watch. */
     boolean moveOn() {
         return moveOn;
     }
 
-    /** What the table had of topics is dropped. */
+    /** Forgets topics that are no longer in use. */
     void forget(Collection<String> topics) {
         for (String topic : topics) {
             watched.remove(topic);
@@ -130,7 +132,7 @@ final class WatchDuty implements MetadataDuty {
             introduced.remove(topic);
         }
         if (watched.size() < WatchApi.MAX_TOPICS && !others.isEmpty()) {
-            RoutingState.take(others, old, WatchApi.MAX_TOPICS - watched.size()); // there is room for them now
+            RoutingState.take(others, old, WatchApi.MAX_TOPICS - watched.size()); // the watch now has room for them
         }
     }
 
@@ -160,14 +162,14 @@ final class WatchDuty implements MetadataDuty {
         }
         paused = false;
         if (introducing) {
-            return nextNs; // a watch that was begun now would not know of these topics
+            return nextNs; // a watch started now would not include these topics
         }
         if (!watching && watchPaused && watchNotBeforeNs - nowNs > 0) {
             nextNs = Math.min(nextNs, watchNotBeforeNs - nowNs);
         } else if (!watching) {
             watch(link, nowNs);
         }
-        boolean knowsBrokers = state.table().version() > 0; // else the watch asks for the topics
+        boolean knowsBrokers = state.table().version() > 0; // otherwise the initial watch requests the topics
         if (knowsBrokers && !(state.unasked().isEmpty() && old.isEmpty())) {
             introduce(link);
         }
@@ -220,19 +222,19 @@ final class WatchDuty implements MetadataDuty {
                 state.askAgain(introduced);
                 introduced.clear();
                 if (response.isPresent()) {
-                    pause(); // the broker is behind what another one has told
+                    pause(); // this broker's metadata is older than the routing table
                 }
             }
         });
     }
 
-    /** @param taker gets the answer, or nothing where it was refused; not called when the connection is lost */
+    /** @param taker receives the response, or empty if it has an error; not called if the connection is lost */
     private void send(BrokerLink link, MetadataWatchRequest request, Consumer<Optional<MetadataWatchResponse>> taker) {
         int sentOn = connection;
         link.send(WatchApi.KEY, WatchApi.VERSION, request, GRACE.plusMillis(WAIT_MS))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        log.debug("metadata watch failed cause={}", failure.toString()); // the connection goes with it
+                        log.debug("metadata watch failed cause={}", failure.toString()); // the connection is closed as well
                     } else if (sentOn == connection) {
                         taker.accept(accepted((MetadataWatchResponse) answer));
                     }
@@ -245,13 +247,13 @@ final class WatchDuty implements MetadataDuty {
             backoff.reset();
             return Optional.of(response);
         }
-        log.warn("metadata watch refused error={}", response.error());
+        log.warn("metadata watch rejected error={}", response.error());
         moveOn = true;
         pause();
         return Optional.empty();
     }
 
-    /** What was introduced is told of from now on, unless it was forgotten meanwhile. */
+    /** Adds the introduced topics to the watch, unless they were released in the meantime. */
     private void settle() {
         for (String topic : introduced) {
             if (state.inUse().contains(topic)) {
@@ -274,7 +276,7 @@ final class WatchDuty implements MetadataDuty {
         }
     }
 
-    /** @param response of which the table has the news, also those of topics that are not in use any more */
+    /** @param response the response already applied to the table, which may include topics that are no longer in use */
     private void publish(RoutingTable table, MetadataWatchResponse response) {
         state.publish(table.without(response.topics().stream()
                 .map(MetadataWatchResponse.Topic::name)
@@ -288,16 +290,16 @@ final class WatchDuty implements MetadataDuty {
         }
     }
 
-    /** A topic that failed is not in use any more, if somebody waited for it. */
+    /** Forgets a failed topic if the failure ended its use. */
     private void dropUnused(String topic) {
         if (!state.inUse().contains(topic)) {
             forget(List.of(topic));
         }
     }
 
-    // ---- topics that are not in the watch
+    // ---- unwatched topics
 
-    /** Has the others asked for again when it is time. Returns when it will be. */
+    /** Refreshes the unwatched topics when due. Returns the nanoseconds until then. */
     private long renew(long nowNs) {
         if (others.isEmpty() || !old.isEmpty()) {
             return Long.MAX_VALUE;
@@ -315,7 +317,7 @@ final class WatchDuty implements MetadataDuty {
         return Long.MAX_VALUE;
     }
 
-    // ---- topics that do not exist
+    // ---- missing topics
 
     private long create(long nowNs) {
         List<String> missing = new ArrayList<>();
@@ -333,7 +335,7 @@ final class WatchDuty implements MetadataDuty {
         }
         Optional<BrokerLink> link = any.get();
         if (link.isEmpty()) {
-            return Long.MAX_VALUE; // it wakes us when it is there
+            return Long.MAX_VALUE; // the link wakes us when it is ready
         }
         creating = true;
         createPaused = true;
@@ -344,14 +346,14 @@ final class WatchDuty implements MetadataDuty {
                     if (failure == null) {
                         MetadataRequests.failHopeless(state, response);
                         missing.forEach(this::dropUnused);
-                        state.askAgain(missing.stream().filter(others::contains).toList()); // no watch tells of them
+                        state.askAgain(missing.stream().filter(others::contains).toList()); // the watch does not cover them
                     }
                     wake.run();
                 });
         return Long.MAX_VALUE;
     }
 
-    // ---- versions seen elsewhere
+    // ---- versions seen on other connections
 
     private long catchUp(long nowNs) {
         if (refreshWanted) {
@@ -386,7 +388,8 @@ final class WatchDuty implements MetadataDuty {
                     catchingUp = false;
                     if (failure == null) {
                         MetadataWatchResponse response = (MetadataWatchResponse) answer;
-                        // A topic that has come since is not in this answer, whose version would hide what it missed.
+                        // This response omits topics added since the request, so applying its version would hide their
+                        // updates.
                         boolean all = new HashSet<>(request.known()).containsAll(watched);
                         if (response.error() == Errors.NONE && !response.full() && all) {
                             apply(response);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A broker that tells its versions and then nothing more. */
+/** Uses a broker that responds only to ApiVersions. */
 class MetadataFollowerTest {
     private static final ApiCatalog CATALOG = ApiCatalog.builder()
             .kafka(ApiKeys.API_VERSIONS)
@@ -75,9 +75,12 @@ class MetadataFollowerTest {
         }
     }
 
-    /** Who asks for a link that is about to end makes it connect anew, and then its end is told: nobody wants it any more. */
+    /**
+     * Requesting a link that is about to close makes it reconnect. When the close is reported, the link is no longer in
+     * use.
+     */
     @Test
-    void aLinkThatIsGivenUpWhileItConnectsAnewIsClosed() {
+    void linkAbandonedWhileReconnectingIsClosed() {
         ClientConfig config = ClientConfig.builder(
                         "127.0.0.1:" + server.localAddress().getPort())
                 .build();
@@ -117,7 +120,7 @@ class MetadataFollowerTest {
         });
 
         await(() -> opened.get() == 3 && ended.get() == 2);
-        assertThat(made).as("the first, and the one in its place").hasSize(2);
+        assertThat(made).as("the first link and its replacement").hasSize(2);
         links.eventLoop().execute(follower::close);
     }
 
@@ -129,7 +132,7 @@ class MetadataFollowerTest {
         }
     }
 
-    /** Of links that nobody makes here. */
+    /** A listener for links that these tests never open. */
     private static final class Unconcerned implements BrokerLink.Listener {
         @Override
         public void onReady(BrokerLink link) {}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Braid's own clients that begin at a gateway: they leave it if they can reach the brokers, and only then. */
+/** Braid clients that bootstrap from a gateway bypass it if and only if they can reach the brokers. */
 @Timeout(120)
 class BehindGatewayTest {
     @TempDir
@@ -31,7 +31,7 @@ class BehindGatewayTest {
     }
 
     @Test
-    void whoReachesTheBrokersLeavesTheGatewayAndWatches() throws Exception {
+    void clientThatReachesBrokersBypassesGatewayAndWatchesMetadata() throws Exception {
         try (BraidServer server = BraidServer.start(
                         data,
                         "listeners",
@@ -51,7 +51,7 @@ class BehindGatewayTest {
     }
 
     @Test
-    void whoDoesNotReachThemStaysBehindIt() throws Exception {
+    void clientThatCannotReachBrokersKeepsUsingGateway() throws Exception {
         CountDownLatch tried = new CountDownLatch(1);
         try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread closing = new Thread(() -> closeAll(other, tried));
@@ -80,7 +80,7 @@ class BehindGatewayTest {
         }
     }
 
-    /** No broker is there. */
+    /** Closes every connection, as if no broker were listening. */
     private static void closeAll(ServerSocket listener, CountDownLatch tried) {
         while (!listener.isClosed()) {
             try {

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three Braid nodes in this JVM, controller and broker each. */
+/** Three Braid nodes in this JVM, each acting as controller and broker. */
 final class BraidCluster implements AutoCloseable {
     private static final int NODES = 3;
-    private static final int KINDS = 4; // of ports: controller, raft, clients, brokers
+    private static final int KINDS = 4; // ports per node: controller, Raft, client, inter-broker
 
     private final Path directory;
     private final List<Integer> ports = new ArrayList<>();

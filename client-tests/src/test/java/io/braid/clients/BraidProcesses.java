@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three Braid nodes in processes of their own, to be killed; controller and broker each. */
+/** Three Braid nodes in separate processes that can be killed, each acting as controller and broker. */
 final class BraidProcesses implements AutoCloseable {
     private static final int NODES = 3;
-    private static final int KINDS = 4; // of ports: controller, raft, clients, brokers
+    private static final int KINDS = 4; // ports per node: controller, Raft, client, inter-broker
 
     private final Path directory;
     private final List<Integer> ports = new ArrayList<>();
@@ -45,7 +45,7 @@ final class BraidProcesses implements AutoCloseable {
         return "127.0.0.1:" + ports.get((id - 1) * KINDS + kind);
     }
 
-    /** Starts a node, again on the same data after {@link #kill}; returns when it serves. */
+    /** Starts a node, reusing its data after {@link #kill}, and waits until it is ready. */
     void run(int id) {
         Map<String, String> settings = new TreeMap<>();
         settings.put("log.dirs", directory.resolve("node-" + id).toString());
@@ -87,10 +87,10 @@ final class BraidProcesses implements AutoCloseable {
                 return;
             }
         }
-        throw new IOException("the node ended before it was ready");
+        throw new IOException("the node exited before it was ready");
     }
 
-    /** As by {@code kill -9}. */
+    /** Kills a node, like {@code kill -9}. */
     void kill(int id) throws InterruptedException {
         Process process;
         synchronized (running) {
@@ -110,7 +110,7 @@ final class BraidProcesses implements AutoCloseable {
         }
     }
 
-    /** The child: settings as key=value. */
+    /** The entry point of the child process. The arguments are key=value settings. */
     public static void main(String[] args) throws Exception {
         Map<String, String> texts = new TreeMap<>();
         for (String arg : args) {

@@ -14,7 +14,7 @@ final class BraidServer implements AutoCloseable {
         this.node = node;
     }
 
-    /** @param settings key, value, key, value ... over the defaults of a test */
+    /** @param settings alternating keys and values that override the test defaults */
     static BraidServer start(Path data, String... settings) throws Exception {
         Map<String, String> texts = new HashMap<>(Map.of(
                 "log.dirs", data.toString(),
@@ -33,13 +33,13 @@ final class BraidServer implements AutoCloseable {
         return address(0);
     }
 
-    /** Of one of its listeners, in the order in which they are configured. */
+    /** Returns the address of a listener, by its position in the configuration. */
     String address(int listener) {
         var at = node.kafkaAddresses().get(listener);
         return at.getAddress().getHostAddress() + ":" + at.getPort();
     }
 
-    /** Where its console is, as host and port. */
+    /** Returns the host and port of the console. */
     String adminAddress() {
         return node.readyLine(0).replaceAll(".* admin=([^ ]*) .*", "$1");
     }

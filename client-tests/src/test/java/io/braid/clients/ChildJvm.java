@@ -5,11 +5,11 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs a program of this class path in a process of its own, to be killed. */
+/** Runs a class from this class path in a separate process that can be killed. */
 final class ChildJvm {
     private ChildJvm() {}
 
-    /** Its standard output is the caller's to read; its errors go where this JVM's go. */
+    /** Starts the process. The caller reads its standard output; its standard error is inherited. */
     static Process start(String heap, Class<?> program, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(System.getProperty("java.home") + "/bin/java");

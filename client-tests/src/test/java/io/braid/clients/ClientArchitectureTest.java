@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 
-/** The arrows between the client modules and the others, and the purity of what decides. */
+/** Checks the dependencies of the client modules, and that their cores use no threads, sockets or clocks. */
 @AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
 class ClientArchitectureTest {
     private static final String PRODUCER = "io.braid.client.producer..";
@@ -74,7 +74,7 @@ class ClientArchitectureTest {
             "OffsetMessages");
 
     @ArchTest
-    static final ArchRule clientsKnowTheProtocolOnly = noClasses()
+    static final ArchRule clientsDoNotDependOnTheServer = noClasses()
             .that()
             .resideInAPackage(CLIENT)
             .should()
@@ -82,7 +82,7 @@ class ClientArchitectureTest {
             .resideInAnyPackage(SERVER);
 
     @ArchTest
-    static final ArchRule serversDoNotKnowTheClients = noClasses()
+    static final ArchRule serverDoesNotDependOnTheClients = noClasses()
             .that()
             .resideInAnyPackage(SERVER)
             .or()
@@ -92,7 +92,7 @@ class ClientArchitectureTest {
             .resideInAPackage(CLIENT);
 
     @ArchTest
-    static final ArchRule othersDoNotKnowTheProducer = noClasses()
+    static final ArchRule otherClientCodeDoesNotDependOnTheProducer = noClasses()
             .that()
             .resideInAPackage(CLIENT)
             .and()
@@ -102,7 +102,7 @@ class ClientArchitectureTest {
             .resideInAPackage(PRODUCER);
 
     @ArchTest
-    static final ArchRule othersDoNotKnowTheConsumer = noClasses()
+    static final ArchRule otherClientCodeDoesNotDependOnTheConsumer = noClasses()
             .that()
             .resideInAPackage(CLIENT)
             .and()
@@ -130,7 +130,7 @@ class ClientArchitectureTest {
                     "org.apache.kafka.common..");
 
     @ArchTest
-    static final ArchRule coresKnowNoThreadSocketOrClock = noClasses()
+    static final ArchRule producerCoresUseNoThreadSocketOrClock = noClasses()
             .that(DescribedPredicate.<JavaClass>describe(
                     "cores of the producer",
                     c -> c.getPackageName().equals("io.braid.client.producer") && CORES.contains(c.getSimpleName())))
@@ -143,7 +143,7 @@ class ClientArchitectureTest {
             .callMethod(System.class, "currentTimeMillis");
 
     @ArchTest
-    static final ArchRule groupCoresKnowNoThreadSocketOrClock = noClasses()
+    static final ArchRule groupCoresUseNoThreadSocketOrClock = noClasses()
             .that(DescribedPredicate.<JavaClass>describe(
                     "cores of groups",
                     c -> c.getPackageName().equals("io.braid.client.consumer.group")
@@ -157,7 +157,7 @@ class ClientArchitectureTest {
             .callMethod(System.class, "currentTimeMillis");
 
     @ArchTest
-    static final ArchRule coresOfTheConsumerLikewise = noClasses()
+    static final ArchRule consumerCoresUseNoThreadSocketOrClock = noClasses()
             .that(DescribedPredicate.<JavaClass>describe(
                     "cores of the consumer",
                     c -> c.getPackageName().equals("io.braid.client.consumer")

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records that are written only where their partition ends, on a node with a gateway and behind a proxy that loses answers. */
+/** Tests conditional appends directly, through a gateway, and through a proxy that drops responses. */
 @Timeout(120)
 class ConditionalAppendTest {
     @TempDir
@@ -84,7 +84,7 @@ class ConditionalAppendTest {
     }
 
     @Test
-    void eachPlaceGoesToOneOfTwoWritersAndTheOtherHearsWhereTheTopicEnds() throws Exception {
+    void oneOfTwoWritersWinsEachOffsetAndTheOtherLearnsTheEndOffset() throws Exception {
         int places = 200;
         List<CompletableFuture<List<String>>> writers = Stream.of(server.address(0), server.address(1))
                 .map(address -> CompletableFuture.supplyAsync(() -> race(address, places)))
@@ -98,7 +98,7 @@ class ConditionalAppendTest {
                 .containsOnly(true);
     }
 
-    /** Writes to each place that it finds free; returns what it has written. */
+    /** Tries to write at each offset, and returns the values that were written. */
     private static List<String> race(String address, int places) {
         List<String> written = new ArrayList<>();
         try (Producer<String, String> producer = producer(address)) {
@@ -126,7 +126,7 @@ class ConditionalAppendTest {
     }
 
     @Test
-    void recordWhoseAnswerIsLostIsASuccessAndThereOnce() throws Exception {
+    void recordWithLostResponseSucceedsAndIsWrittenOnce() throws Exception {
         try (Producer<String, String> producer = producer(server.address(2))) {
             producer.sendIfEndIs(0, record("lost", "a")).get(60, TimeUnit.SECONDS);
             proxy.loseNext(2);
@@ -150,7 +150,7 @@ class ConditionalAppendTest {
     }
 
     @Test
-    void recordsAreWrittenTogetherOrNotAtAll() throws Exception {
+    void recordsAreAppendedAtomically() throws Exception {
         try (Producer<String, String> producer = producer(server.bootstrap())) {
             List<ProducerRecord<String, String>> two = List.of(record("together", "a"), record("together", "b"));
             CompletableFuture<List<RecordMetadata>> first = producer.sendIfEndIs(0, two);
@@ -165,7 +165,7 @@ class ConditionalAppendTest {
                     .extracting(RecordMetadata::offset)
                     .containsExactly(2L, 3L);
 
-            String large = "x".repeat(600_000); // which compresses well, but is not compressed
+            String large = "x".repeat(600_000); // compressible, but compression is off
             assertThatThrownBy(
                             () -> producer.sendIfEndIs(4, List.of(record("together", large), record("together", large)))
                                     .get(60, TimeUnit.SECONDS))

@@ -12,7 +12,10 @@ import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/** Which batches of an answer belong to transactions that were aborted (KIP-98). Owned by whoever reads the chunk. */
+/**
+ * Identifies the batches in a fetch response that belong to aborted transactions (KIP-98). Owned by the thread that
+ * reads the chunk.
+ */
 final class AbortedTransactions {
     private static final short ABORT = 0;
 
@@ -25,7 +28,7 @@ final class AbortedTransactions {
         this.ahead = new ArrayDeque<>(sorted);
     }
 
-    /** Whether the batch is not to be read; asked for every batch, in order. */
+    /** Returns whether the batch must be skipped. Must be called for every batch, in order. */
     boolean covers(ByteBuffer buffer, int batch) {
         long producer = BatchHeader.producerId(buffer, batch);
         if (producer < 0) {
@@ -45,7 +48,7 @@ final class AbortedTransactions {
         return BatchHeader.isTransactional(buffer, batch) && open.contains(producer);
     }
 
-    /** The key of a marker holds its version and its type, two bytes each. */
+    /** The key of a transaction marker holds a two-byte version and a two-byte type. */
     private static boolean isAbort(ByteBuffer buffer, int batch) {
         if (BatchHeader.count(buffer, batch) < 1) {
             return false;

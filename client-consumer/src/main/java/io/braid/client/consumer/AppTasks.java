@@ -4,13 +4,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** What is to be done by the application's thread: one after the other, whichever thread comes. Thread-safe. */
+/** A queue of tasks that run on an application thread, one at a time. Thread-safe. */
 final class AppTasks {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ReentrantLock running = new ReentrantLock();
     private final Runnable signal;
 
-    /** @param signal makes those who wait look again */
+    /** @param signal wakes the waiting threads */
     AppTasks(Runnable signal) {
         this.signal = signal;
     }
@@ -20,7 +20,10 @@ final class AppTasks {
         signal.run();
     }
 
-    /** Runs what there is, unless another thread does; what a task throws goes on to the caller, the other tasks remain. */
+    /**
+     * Runs the queued tasks, unless another thread is running them. An exception propagates to the caller, and the
+     * remaining tasks stay queued.
+     */
     void run() {
         if (tasks.isEmpty() || running.isHeldByCurrentThread() || !running.tryLock()) {
             return;

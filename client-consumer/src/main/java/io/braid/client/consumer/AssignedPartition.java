@@ -3,32 +3,32 @@ package io.braid.client.consumer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a consumer keeps of a partition that it reads: some 200 bytes. Owned as the {@link Fetcher} is. */
+/** The consumer's state for one assigned partition, about 200 bytes. Guarded by the {@link Fetcher}'s lock. */
 final class AssignedPartition {
     static final int NO_BROKER = -1;
     static final int NO_EPOCH = -1;
     static final long NO_OFFSET = -1;
 
-    /** The group takes it away. */
+    /** The group is revoking the partition. */
     static final int HELD_BY_GROUP = 1;
 
-    /** A record of it failed, and is given again after a pause. */
+    /** A record failed and will be redelivered after a backoff. */
     static final int HELD_BY_RETRY = 2;
 
-    /** The application was not told of it yet. */
+    /** The application has not yet been notified of the assignment. */
     static final int HELD_UNTOLD = 4;
 
-    /** How far a position is known. */
+    /** The progress in determining the partition's position. */
     enum Stage {
-        /** Its committed offset is to be asked for. */
+        /** The committed offset must be fetched. */
         NEEDS_COMMITTED,
-        /** An offset is to be chosen by {@link #reset}. */
+        /** An offset must be looked up according to {@link #reset}. */
         NEEDS_OFFSET,
-        /** The leader changed since the position was fetched: is it still in the log? */
+        /** The leader has changed, so the position must be checked for truncation. */
         NEEDS_VALIDATION,
-        /** May be fetched. */
+        /** The partition can be fetched. */
         READY,
-        /** Nothing goes on until somebody seeks. */
+        /** The partition is stopped until the application seeks. */
         FAILED
     }
 
@@ -37,43 +37,43 @@ final class AssignedPartition {
     final TopicPartition name;
 
     Stage stage = Stage.NEEDS_COMMITTED;
-    boolean asked; // a lookup that the stage needs is on its way
-    int lookups; // made so far: only the last one's answer is awaited
-    OffsetReset reset; // with NEEDS_OFFSET: how
-    int generation; // grows when what was fetched before is not wanted any more
+    boolean asked; // the lookup for the current stage is in flight
+    int lookups; // number of lookups so far; only the latest response counts
+    OffsetReset reset; // the policy for NEEDS_OFFSET
+    int generation; // incremented when previously fetched data becomes obsolete
 
-    // What the application has read.
+    // The consumed position.
     long position = NO_OFFSET;
     int positionEpoch = NO_EPOCH;
 
-    // What was fetched: at or ahead of the position.
+    // The fetch position, at or ahead of the consumed position.
     long fetchOffset = NO_OFFSET;
     int fetchEpoch = NO_EPOCH;
     final ArrayDeque<Chunk> chunks = new ArrayDeque<>(1);
-    int bufferedBytes; // of chunks, also of one that is taken
-    boolean queued; // among those ready to be read
-    Chunk taken; // which somebody reads; null when nobody does
+    int bufferedBytes; // includes the chunk being read
+    boolean queued; // in the queue of readable partitions
+    Chunk taken; // the chunk being read, or null
 
-    // What the application, or the group, has said.
+    // Set by the application or the group.
     boolean paused;
-    volatile int holds; // HELD_ bits: why it is not to be read now; handlers look between two records
+    volatile int holds; // HELD_ bits that suspend reading; handlers check them between records
 
-    // What brokers have said.
+    // Reported by brokers.
     long highWatermark = NO_OFFSET;
     long lastStableOffset = NO_OFFSET;
     int leader = NO_BROKER;
     int leaderEpoch = NO_EPOCH;
     int preferred = NO_BROKER;
     long preferredUntilNs;
-    boolean delayed; // not before notBeforeNs
+    boolean delayed; // backing off until notBeforeNs
     long notBeforeNs;
-    int failures; // in a row
+    int failures; // consecutive failures
 
-    // Its place in a fetch session.
-    FetchSession session; // where it is, or will be, fetched; null when it is not
-    FetchSession listedIn; // the session whose broker has it, and is not to forget it
+    // Fetch session membership.
+    FetchSession session; // the session that fetches it, or null
+    FetchSession listedIn; // the session in which the broker currently lists it
     int memberIndex;
-    long joinedSerial = Long.MAX_VALUE; // answers to earlier requests are not for it
+    long joinedSerial = Long.MAX_VALUE; // responses to earlier requests do not apply to it
 
     AssignedPartition(AssignedTopic topic, int partition) {
         this.topic = topic;
@@ -81,7 +81,7 @@ final class AssignedPartition {
         this.name = new TopicPartition(topic.name, partition);
     }
 
-    /** The broker to fetch from. */
+    /** Returns the broker to fetch from. */
     int broker() {
         return preferred != NO_BROKER ? preferred : leader;
     }

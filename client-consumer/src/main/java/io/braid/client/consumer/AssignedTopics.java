@@ -9,20 +9,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The partitions that are assigned, by the names and the ids of their topics. A topic is here while partitions of it are; an id
- * leads to one topic, and to none while it is not known. Owned as the {@link Fetcher} is.
+ * The assigned partitions, indexed by topic name and topic id. A topic is present while it has assigned partitions, and
+ * is indexed by id once its id is known. Guarded by the {@link Fetcher}'s lock.
  */
 final class AssignedTopics {
     private final Map<String, AssignedTopic> byName = new HashMap<>();
     private final Map<Uuid, AssignedTopic> byId = new HashMap<>();
     private PartitionSet set = PartitionSet.EMPTY;
 
-    /** What is assigned, by names. */
+    /** Returns the assignment, without topic ids. */
     PartitionSet set() {
         return set;
     }
 
-    /** Takes note of partitions, which {@link #add} is to follow for; returns those that are new. */
+    /** Extends the assignment and returns the new partitions. The caller must then call {@link #add} for each. */
     PartitionSet extend(PartitionSet added) {
         PartitionSet news = added.withoutIds().minus(set);
         set = set.union(news);
@@ -35,7 +35,9 @@ final class AssignedTopics {
         return partition;
     }
 
-    /** Takes note that partitions go, which {@link #remove} is to follow for; returns those that were assigned. */
+    /**
+     * Reduces the assignment and returns the affected partitions. The caller must then call {@link #remove} for each.
+     */
     List<AssignedPartition> reduce(PartitionSet removed) {
         PartitionSet gone = removed.withoutIds().intersect(set);
         set = set.minus(gone);
@@ -56,22 +58,22 @@ final class AssignedTopics {
         return byName.values();
     }
 
-    /** The topic, which is made when there is none. */
+    /** Returns the topic, creating it if necessary. */
     AssignedTopic use(String name) {
         return byName.computeIfAbsent(name, AssignedTopic::new);
     }
 
-    /** Null when nothing of it is assigned. */
+    /** Returns null if the topic has no assigned partitions. */
     AssignedTopic named(String name) {
         return byName.get(name);
     }
 
-    /** Null when no topic is known by this id. */
+    /** Returns null if no topic has this id. */
     AssignedTopic identified(Uuid id) {
         return byId.get(id);
     }
 
-    /** @param id zero when it is not known */
+    /** @param id zero if unknown */
     void identify(AssignedTopic topic, Uuid id) {
         byId.remove(topic.id);
         topic.id = id;
@@ -80,14 +82,14 @@ final class AssignedTopics {
         }
     }
 
-    /** Whether requests can name topics by ids. */
+    /** Returns whether requests can identify all topics by id. */
     boolean haveIds() {
         return byId.size() == byName.size();
     }
 
     // ---- partitions
 
-    /** Those of the set that are assigned. */
+    /** Returns the members of the set that are assigned. */
     List<AssignedPartition> find(PartitionSet wanted) {
         List<AssignedPartition> found = new ArrayList<>();
         wanted.forEachRange((key, from, to) -> {
@@ -102,11 +104,7 @@ final class AssignedTopics {
         return found;
     }
 
-    /**
-     * The partition.
-     *
-     * @throws IllegalStateException when it is not assigned
-     */
+    /** @throws IllegalStateException if the partition is not assigned */
     AssignedPartition get(TopicPartition name) {
         AssignedTopic topic = byName.get(name.topic());
         AssignedPartition partition = topic == null ? null : topic.partitions.get(name.partition());
@@ -116,7 +114,7 @@ final class AssignedTopics {
         return partition;
     }
 
-    /** Whether it is assigned still, and not another one of the same name. */
+    /** Returns whether this instance is still assigned, as opposed to a later assignment of the same partition. */
     boolean contains(AssignedPartition partition) {
         AssignedTopic topic = byName.get(partition.topic.name);
         return topic != null && partition.equals(topic.partitions.get(partition.partition));

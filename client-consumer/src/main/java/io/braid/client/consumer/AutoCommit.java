@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits what was read whenever an interval is over, where that is wanted. Owned by the thread that polls, or, in the push form,
- * the event loop; whether it is wanted may be asked, and said, by any thread.
+ * Commits the consumed positions periodically, if enabled. Owned by the polling thread, or by the event loop when a
+ * handler is used. Any thread may read or change whether it is enabled.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class AutoCommit {
     private static final Logger log = LoggerFactory.getLogger(AutoCommit.class);
 
@@ -39,7 +39,7 @@ final class AutoCommit {
         if (begun) {
             commits.commitRead(null).whenComplete((done, failure) -> {
                 if (failure != null) {
-                    log.warn("automatic commit failed, comes again with the next cause={}", failure.toString());
+                    log.warn("automatic commit failed, retrying at the next interval cause={}", failure.toString());
                 }
             });
         }

@@ -3,23 +3,23 @@ package io.braid.client.consumer;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
-/** Walks batches by their headers, without looking at records. Stateless. */
+/** Scans batch headers without decoding records. Stateless. */
 final class BatchWalk {
     private BatchWalk() {}
 
     /**
-     * Where whole batches end.
+     * The end of the complete batches in a buffer.
      *
-     * @param bytes of whole batches; what is behind them was cut off
-     * @param nextOffset behind the last one
-     * @param leaderEpoch of the last one, or -1
+     * @param bytes the total size of the complete batches; any data after them is truncated
+     * @param nextOffset the offset after the last batch
+     * @param leaderEpoch the epoch of the last batch, or -1
      */
     record End(int bytes, long nextOffset, int leaderEpoch) {}
 
     /**
-     * Looks at the batches from 0 to the buffer's limit.
+     * Scans the batches from 0 to the buffer's limit.
      *
-     * @return no bytes when not even one is whole, or its length is not one; then {@code nextOffset} is {@code fromOffset}
+     * @return zero bytes and {@code fromOffset} if the first batch is incomplete or has an invalid length
      */
     static End end(ByteBuffer buffer, long fromOffset) {
         int at = 0;

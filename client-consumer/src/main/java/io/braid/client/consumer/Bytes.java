@@ -2,11 +2,11 @@ package io.braid.client.consumer;
 
 import java.nio.ByteBuffer;
 
-/** Copies of views. Stateless. */
+/** Copies bytes out of buffer views. Stateless. */
 final class Bytes {
     private Bytes() {}
 
-    /** What lies between position and limit. */
+    /** Copies the bytes between position and limit. */
     static byte[] copy(ByteBuffer data) {
         byte[] bytes = new byte[data.remaining()];
         data.get(data.position(), bytes);

@@ -5,22 +5,22 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
- * Batches of one partition as one answer brought them. Owned as the {@link Fetcher} is, but while it is taken by whoever took
- * it.
+ * The batches of one partition from one fetch response. Guarded by the {@link Fetcher}'s lock, except while a reading
+ * thread has taken it.
  */
 final class Chunk {
     final AssignedPartition partition;
-    final int generation; // of the partition when it was fetched
-    final long fromOffset; // records before it are not wanted
-    final long nextOffset; // behind the last batch
-    final int nextEpoch; // of the last batch
+    final int generation; // the partition's generation at the time of the fetch
+    final long fromOffset; // earlier records are skipped
+    final long nextOffset; // the offset after the last batch
+    final int nextEpoch; // the leader epoch of the last batch
     final int bytes;
     final List<AbortedTransaction> aborted;
-    ByteBuffer batches; // whole ones, from 0 to the limit
+    ByteBuffer batches; // complete batches, from 0 to the limit
     Frame frame;
-    RecordReader reader; // where reading stands; null before it began
-    ConsumerRecord<?, ?> failed; // which a handler failed with, and is given again; null when there is none
-    int attempts; // of that
+    RecordReader reader; // null until reading starts
+    ConsumerRecord<?, ?> failed; // the record to redeliver after a handler failure, or null
+    int attempts; // failed attempts for that record
 
     Chunk(
             AssignedPartition partition,
@@ -41,7 +41,10 @@ final class Chunk {
         frame.retain();
     }
 
-    /** Whether it is what the partition wants next: nobody has sought or unassigned it since. */
+    /**
+     * Returns whether the chunk is still valid, that is, the partition has not been repositioned or unassigned since
+     * the fetch.
+     */
     boolean current() {
         return generation == partition.generation;
     }

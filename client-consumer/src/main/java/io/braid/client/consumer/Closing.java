@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a consumer, once: handlers end, what was read is committed, the group is left, and then, whatever came of that,
- * everything is closed. Owned by the thread that closes, which meanwhile does what is the application's to do.
+ * Closes a consumer: stops the handlers, commits the consumed positions, leaves the group, and then releases all
+ * resources regardless of the outcome. Owned by the closing thread, which runs the application's tasks while it waits.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Closing {
     private static final Logger log = LoggerFactory.getLogger(Closing.class);
     private static final long END_MS = 5_000;
@@ -29,7 +29,9 @@ final class Closing {
         this.selection = selection;
     }
 
-    /** Returns whether everything was done in time; {@link #end} is to follow, also if this throws. */
+    /**
+     * Returns whether all steps finished in time. The caller must then call {@link #end}, even if this method throws.
+     */
     boolean finish(long endNs) throws InterruptedException {
         parts.shared.signal();
         boolean inTime = handlers.isEmpty() || handlers.get().stop(Math.max(1, endNs - System.nanoTime()));
@@ -57,7 +59,7 @@ final class Closing {
         return left;
     }
 
-    /** Waits, doing what is the application thread's to do. */
+    /** Waits for a future while running the application's tasks. */
     private boolean reached(CompletableFuture<Void> future, long endNs) throws InterruptedException {
         CompletableFuture<Void> told = future.whenComplete((done, failure) -> parts.shared.signal());
         while (!told.isDone() && endNs - System.nanoTime() > 0) {
@@ -75,12 +77,12 @@ final class Closing {
         return told.isDone() && !told.isCompletedExceptionally();
     }
 
-    /** Closes everything. */
+    /** Releases all resources. */
     void end() {
         handlers.ifPresent(PushForm::end);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         parts.cluster.eventLoop().execute(() -> {
-            parts.member.ifPresent(GroupMember::abandon); // if it has not left in time: its connections are its own
+            parts.member.ifPresent(GroupMember::abandon); // closes the member's own connections if it did not leave in time
             parts.loop.close();
             ended.complete(null);
         });
@@ -89,7 +91,7 @@ final class Closing {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the client's thread did not take the close", e);
+            log.warn("event loop did not finish closing the consumer", e);
         }
         parts.cluster.close();
         parts.metrics.close();

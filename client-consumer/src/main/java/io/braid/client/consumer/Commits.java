@@ -19,8 +19,8 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Commits what was read, and knows what was committed, by way of the group's member. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+/** Commits positions and fetches committed offsets through the group member. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Commits implements FetchLoop.CommittedSource {
     private static final Logger log = LoggerFactory.getLogger(Commits.class);
 
@@ -30,11 +30,11 @@ final class Commits implements FetchLoop.CommittedSource {
     private final Consumer<Map<TopicPartition, OffsetAndMetadata>> onCommitted;
     private final Runnable wake;
     private CompletableFuture<Void> pending = CompletableFuture.completedFuture(null); // guarded by this
-    private GroupMember member; // set once, before anything else is called
+    private GroupMember member; // set once, before any other call
 
     /**
-     * @param onCommitted hears of what was committed, on the event loop
-     * @param wake lets the fetch loop look again
+     * @param onCommitted notified of committed offsets, on the event loop
+     * @param wake wakes the fetch loop
      */
     Commits(
             ClusterClient cluster,
@@ -53,7 +53,7 @@ final class Commits implements FetchLoop.CommittedSource {
         member = of;
     }
 
-    /** Commits these offsets; see {@link GroupMember#commit}. */
+    /** Commits the given offsets; see {@link GroupMember#commit}. */
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         execute(result, () -> member.commit(offsets).whenComplete((done, failure) -> {
@@ -69,10 +69,11 @@ final class Commits implements FetchLoop.CommittedSource {
     }
 
     /**
-     * Commits the positions that have moved since they were last committed. Completes when commits of positions that are under
-     * way have ended too, and fails when one of them has failed: then its positions are committed again by the next call.
+     * Commits the positions that have changed since their last commit. The future also waits for earlier position
+     * commits that are still in flight, and fails if any of them fails. The next call then commits those positions
+     * again.
      *
-     * @param among which partitions; null for all
+     * @param among the partitions to consider, or null for all
      */
     CompletableFuture<Void> commitRead(Collection<AssignedPartition> among) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
@@ -94,10 +95,12 @@ final class Commits implements FetchLoop.CommittedSource {
     }
 
     /**
-     * The positions that have moved since they were last committed or taken, for whoever commits them otherwise.
+     * Returns the positions that have changed since they were last committed or taken, for a transactional producer to
+     * commit.
      *
-     * @param as the member that has read them
-     * @throws TransactionAbortableException when partitions went whose positions had moved: what was read of them is read elsewhere
+     * @param as the member that consumed them
+     * @throws TransactionAbortableException if a partition with an uncommitted position was removed, because
+     *     another member will read those records again
      */
     MemberOffsets take(MemberIdentity as) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
@@ -109,13 +112,12 @@ final class Commits implements FetchLoop.CommittedSource {
         });
         if (lost) {
             throw new TransactionAbortableException(
-                    "partitions went to other members after records of theirs were read: abort the transaction, since"
-                            + " those records are read again there");
+                    "partitions were reassigned after records were consumed from them; abort the transaction," + " because their new owner will read those records again");
         }
         return member.signed(as, offsets);
     }
 
-    /** Goes back to what is committed, in all partitions. */
+    /** Rewinds all partitions to their committed offsets. */
     void beginAnew() {
         long nowNs = System.nanoTime();
         shared.change(fetcher -> {
@@ -131,7 +133,7 @@ final class Commits implements FetchLoop.CommittedSource {
         return pending.isDone() ? CompletableFuture.completedFuture(null) : pending;
     }
 
-    /** What is read counts as committed when the commits before are through as well. */
+    /** Returns a future that also waits for all earlier commits. */
     private synchronized CompletableFuture<Void> join(CompletableFuture<Void> next) {
         pending = pending.isDone() ? next : CompletableFuture.allOf(pending, next);
         return pending;

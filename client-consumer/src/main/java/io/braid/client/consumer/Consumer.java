@@ -17,40 +17,45 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Reads records of a Braid or Kafka cluster: partitions of its own choice ({@link #assign}), or those that a group gives it
- * ({@link #subscribe}); by {@link #poll}, or by a {@link RecordHandler} ({@link #handle}).
+ * A client that consumes records from a Braid or Kafka cluster. You can choose the partitions yourself with
+ * {@link #assign}, or let a consumer group assign them with {@link #subscribe}. You receive records either by calling
+ * {@link #poll} or through a {@link RecordHandler} registered with {@link #handle}.
  *
- * <p>Records of a partition come in the order of their offsets, each once, over lost connections and changes of leaders; after a
- * crash those behind the last commit come again. Whatever may pass is tried again without end: a cluster that is away shows as
- * polls without records. What a partition costs between two records is its position; a poll costs what has data, not what is
- * assigned.
+ * <p><b>Ordering.</b> The records of a partition are delivered once each and in offset order, across lost connections
+ * and leader changes. After a crash, the records after the last committed offset are delivered again. An idle partition
+ * costs only the memory for its position, and the cost of a poll depends on the partitions that have data, not on the
+ * size of the assignment.
  *
- * <p>Thread-safe, but only one thread may poll at a time. A consumer that polls must go on polling: rebalances and automatic
- * commits happen in polls.
+ * <p><b>Threads.</b> Unlike KafkaConsumer, this class is thread-safe, but only one thread may poll at a time. A polling
+ * consumer must keep calling {@code poll}, because rebalances and automatic commits happen within it. Blocking methods
+ * must not be called on the client's event loop, which completes asynchronous commits.
  *
- * <table>
- * <caption>How reading can fail: what {@link #poll} throws, and {@link RecordHandler#onError} is told</caption>
- * <tr><th>exception</th><th>when</th><th>what to do; no record is lost by it</th></tr>
- * <tr><td>NoOffsetForPartitionException</td><td>no committed offset, and the reset is {@link OffsetReset#none}</td><td>seek;
- *     until then it is thrown when there is nothing else to read</td></tr>
- * <tr><td>OffsetOutOfRangeException</td><td>the position is not in the log, or the log was cut off below it, and the reset is
- *     none</td><td>seek, likewise</td></tr>
- * <tr><td>{@link UnreadableRecordException}</td><td>a batch is damaged, or a deserializer failed</td><td>seek to its next offset
- *     to go on without, or to its offset to try again; likewise</td></tr>
- * <tr><td>TopicAuthorizationException, InvalidTopicException, AuthenticationException and their like</td><td>a broker says so</td>
- *     <td>poll again: it is asked again, and thrown again until that is mended</td></tr>
- * <tr><td>GroupAuthorizationException, FencedInstanceIdException, UnsupportedVersionException and their like</td><td>the
- *     membership has ended for good</td><td>close the consumer</td></tr>
- * <tr><td>what a {@link RebalanceListener} throws</td><td>in the polling form</td><td>poll again: the rebalance goes on as if it
- *     had not</td></tr>
- * <tr><td>InterruptException</td><td>the thread was interrupted while it waited; its interrupt is set again</td><td>poll
- *     again</td></tr>
- * <tr><td>IllegalStateException</td><td>the consumer is closed, another thread polls, or a handler has been given</td><td>a
- *     mistake of the caller's</td></tr>
+ * <p><b>Errors.</b> The consumer retries retriable errors indefinitely, so an unreachable cluster results in empty
+ * polls. Other errors are thrown by {@link #poll} or passed to {@link RecordHandler#onError}. None of them loses
+ * records.
+ * <table> <caption>How consuming can fail</caption>
+ * <tr><th>Exception</th><th>Cause</th><th>What to do</th></tr>
+ * <tr><td>NoOffsetForPartitionException</td><td>There is no committed offset, and the reset policy is
+ * {@link OffsetReset#none}.</td><td>Seek. Until you do, it is thrown whenever there are no other records to
+ * return.</td></tr>
+ * <tr><td>OffsetOutOfRangeException</td><td>The position is outside the log, or the log was truncated below it, and the
+ * reset policy is none.</td><td>Seek, as above.</td></tr>
+ * <tr><td>{@link UnreadableRecordException}</td><td>A batch is corrupt, or a deserializer failed.</td><td>Seek, as
+ * above: to the exception's next offset to skip the record, or to its offset to retry.</td></tr>
+ * <tr><td>TopicAuthorizationException, InvalidTopicException, AuthenticationException and similar</td><td>A broker
+ * rejected the request.</td> <td>Poll again. The consumer retries, and throws again until you fix the cause.</td></tr>
+ * <tr><td>GroupAuthorizationException, FencedInstanceIdException, UnsupportedVersionException and similar</td><td>Group
+ * membership has ended permanently.</td><td>Close the consumer.</td></tr>
+ * <tr><td>An exception from a {@link RebalanceListener}</td><td>The listener failed during a poll.</td><td>Poll again.
+ * The rebalance continues regardless.</td></tr>
+ * <tr><td>InterruptException</td><td>The thread was interrupted while blocked. Its interrupt status is
+ * restored.</td><td>Poll again.</td></tr>
+ * <tr><td>IllegalStateException</td><td>The consumer is closed, another thread is polling, or a handler is
+ * registered.</td><td>Fix the calling code.</td></tr>
  * </table>
  *
- * @param <K> of keys
- * @param <V> of values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public final class Consumer<K, V> implements AutoCloseable {
     private final ConsumerParts parts;
@@ -61,7 +66,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     private final PollingForm<K, V> polling;
     private final Waits waits;
     private final LogOffsets logs;
-    private volatile PushForm<K, V> push; // null in the polling form
+    private volatile PushForm<K, V> push; // null unless a handler is registered
 
     Consumer(ConsumerBuilder<K, V> builder) {
         keys = builder.keyDeserializer();
@@ -76,54 +81,58 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * A consumer in the making, with Kafka's defaults where there are such.
+     * Returns a builder that starts with Kafka's defaults wherever Kafka has an equivalent setting.
      *
-     * @param bootstrap {@code host:port}, several separated by commas
+     * @param bootstrap a comma-separated list of {@code host:port} pairs
      */
     public static <K, V> ConsumerBuilder<K, V> builder(
             String bootstrap, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
         return new ConsumerBuilder<>(bootstrap, keyDeserializer, valueDeserializer);
     }
 
-    // ---- what is read
+    // ---- assignment
 
     /**
-     * Reads these partitions, in place of those assigned before; those that stay keep their positions. Others begin at their
-     * committed offsets, where there is a group, else by {@link OffsetReset}. Returns at once: that a partition does not exist
-     * shows in that no records of it come.
+     * Manually assigns partitions, replacing the previous assignment. Partitions that remain assigned keep their
+     * positions. New partitions start at their committed offsets if the consumer has a group, and otherwise according
+     * to {@link OffsetReset}. This method does not block, and a partition that does not exist simply yields no records.
      *
-     * @throws IllegalStateException when the consumer is closed, or subscribed
+     * @throws IllegalStateException if the consumer is closed or subscribed
      */
     public void assign(Collection<TopicPartition> partitions) {
         assign(PartitionSet.of(partitions));
     }
 
-    /** As {@link #assign(Collection)}; whole topics are as small as ranges. */
+    /** Like {@link #assign(Collection)}, but takes a set of ranges, which represents entire topics compactly. */
     public void assign(PartitionSet partitions) {
         selection.assign(partitions);
     }
 
     /**
-     * Takes part in the group for these topics, in place of what was subscribed or assigned before. Returns at once; partitions
-     * come, and go, in polls.
+     * Subscribes to the topics as a member of the group, replacing any previous subscription or assignment. This method
+     * does not block; partitions are assigned and revoked during polls.
      *
-     * @throws IllegalStateException when the consumer is closed, or has no group
+     * @throws IllegalStateException if the consumer is closed or has no group
      */
     public void subscribe(Collection<String> topicNames) {
         Set<String> names = Set.copyOf(topicNames);
         selection.subscribe(member -> member.subscribe(names));
     }
 
-    /** As {@link #subscribe(Collection)}, with one who hears of partitions that come and go. */
+    /**
+     * Like {@link #subscribe(Collection)}, with a listener that is notified when partitions are assigned, revoked or
+     * lost.
+     */
     public void subscribe(Collection<String> topicNames, RebalanceListener listener) {
         parts.rebalances.listener(listener);
         subscribe(topicNames);
     }
 
     /**
-     * As {@link #subscribe(Collection)}, for all topics whose whole name matches, those made later included.
+     * Like {@link #subscribe(Collection)}, but subscribes to every topic whose entire name matches a pattern, including
+     * topics created later.
      *
-     * @param re2jExpression in the syntax of RE2/J
+     * @param re2jExpression a regular expression in RE2/J syntax
      */
     public void subscribeMatching(String re2jExpression, RebalanceListener listener) {
         parts.rebalances.listener(listener);
@@ -131,14 +140,14 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Reads nothing any more: leaves the group's subscription, or gives up what was assigned. Returns at once; a group's partitions
-     * go in the next polls, and {@link #assign} can be called when {@link #assignment} is empty.
+     * Clears the subscription or the manual assignment. This method does not block. Partitions assigned by the group
+     * are revoked during the following polls, and you can call {@link #assign} once {@link #assignment} is empty.
      */
     public void unsubscribe() {
         selection.unsubscribe();
     }
 
-    /** The partitions that are read now, by names. */
+    /** Returns the currently assigned partitions, without topic ids. */
     public PartitionSet assignment() {
         return selection.assignment();
     }
@@ -146,38 +155,41 @@ public final class Consumer<K, V> implements AutoCloseable {
     // ---- reading
 
     /**
-     * Waits for records, at most {@code timeout}, and returns what there is, up to {@code maxPollRecords}; nothing when the time
-     * is over, or {@link #wakeup} was called. What it returns counts as handled when poll is called again: automatic commits
-     * and rebalances happen at its beginning and while it waits.
+     * Returns up to {@code maxPollRecords} records, blocking for at most {@code timeout} if none are available. The
+     * result is empty if the timeout expires or {@link #wakeup} is called. The returned records count as processed once
+     * you poll again, because automatic commits and rebalances happen at the start of a poll and while it blocks.
      *
-     * @throws RuntimeException as the table of this class says; records that could be read are returned first
+     * @throws RuntimeException as listed in the class description; any readable records are returned first
      */
     public ConsumerRecords<K, V> poll(Duration timeout) {
         parts.checkOpen();
         if (push != null) {
-            throw new IllegalStateException("records go to a handler");
+            throw new IllegalStateException("cannot poll a consumer that has a handler");
         }
         return polling.poll(SharedFetcher.nanos(timeout));
     }
 
-    /** A poll that waits returns at once; if none waits, the next one does. */
+    /**
+     * Makes a blocked {@link #poll} return immediately, without an exception. If no poll is blocked, it affects the
+     * next one.
+     */
     public void wakeup() {
         polling.wakeup();
     }
 
     /**
-     * Hands the records to a handler from now on, on threads of its own; polls are not allowed any more. Whether offsets are
-     * committed automatically is up to the options, not to {@code autoCommit}.
+     * Starts delivering records to a handler on dedicated threads. After this call, you can no longer poll. The
+     * options, rather than {@code autoCommit}, determine whether offsets are committed automatically.
      *
-     * @throws IllegalStateException when the consumer is closed, has a handler, or a thread polls
+     * @throws IllegalStateException if the consumer is closed, already has a handler, or is being polled
      */
     public synchronized void handle(RecordHandler<K, V> handler, HandlerOptions options) {
         parts.checkOpen();
         if (push != null) {
-            throw new IllegalStateException("the consumer has a handler already");
+            throw new IllegalStateException("the consumer already has a handler");
         }
         if (!polling.claim()) {
-            throw new IllegalStateException("a thread polls");
+            throw new IllegalStateException("cannot register a handler while a thread is polling");
         }
         PushForm<K, V> form = new PushForm<>(parts, keys, values, interceptors, handler, options);
         parts.autoCommit.wanted(options.commit() == HandlerOptions.Commit.AUTO && parts.member.isPresent());
@@ -185,7 +197,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         form.start();
     }
 
-    /** {@link #subscribe(Collection)} and {@link #handle} in one. */
+    /** Combines {@link #subscribe(Collection)} and {@link #handle}. */
     public void subscribe(Collection<String> topicNames, RecordHandler<K, V> handler, HandlerOptions options) {
         handle(handler, options);
         subscribe(topicNames);
@@ -194,17 +206,20 @@ public final class Consumer<K, V> implements AutoCloseable {
     // ---- positions
 
     /**
-     * Goes on with this offset; what was fetched is dropped. A poll that is under way returns nothing of the partition that was
-     * before it.
+     * Sets the offset of the next record to read from a partition, and discards its prefetched records. A concurrent
+     * poll returns no records from the old position.
      *
-     * @throws IllegalStateException when the partition is not assigned
-     * @throws IllegalArgumentException when the offset is negative
+     * @throws IllegalStateException if the partition is not assigned
+     * @throws IllegalArgumentException if the offset is negative
      */
     public void seek(TopicPartition partition, long offset) {
         seek(partition, new OffsetAndMetadata(offset));
     }
 
-    /** As {@link #seek(TopicPartition, long)}; with a leader epoch, whether the log was cut off since is found out first. */
+    /**
+     * Like {@link #seek(TopicPartition, long)}. If the offset has a leader epoch, the consumer first checks whether the
+     * log has been truncated.
+     */
     public void seek(TopicPartition partition, OffsetAndMetadata offset) {
         if (offset.offset() < 0) {
             throw new IllegalArgumentException("offset " + offset.offset());
@@ -213,12 +228,20 @@ public final class Consumer<K, V> implements AutoCloseable {
         change(fetcher -> fetcher.positions().seek(fetcher.get(partition), offset.offset(), epoch, System.nanoTime()));
     }
 
-    /** Goes on with the oldest record, found when it is first needed. Throws as {@link #seek(TopicPartition, long)}. */
+    /**
+     * Seeks to the first offset of each partition. The offset is looked up asynchronously.
+     *
+     * @throws IllegalStateException if a partition is not assigned
+     */
     public void seekToBeginning(Collection<TopicPartition> partitions) {
         seekBy(partitions, OffsetReset.earliest());
     }
 
-    /** Goes on with the next record that is written, likewise. */
+    /**
+     * Seeks to the end of each partition, so that only new records are read. The offset is looked up asynchronously.
+     *
+     * @throws IllegalStateException if a partition is not assigned
+     */
     public void seekToEnd(Collection<TopicPartition> partitions) {
         seekBy(partitions, OffsetReset.latest());
     }
@@ -237,10 +260,11 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * The offset of the next record to read; waits until it is known, at most {@code apiTimeout}.
+     * Returns the offset of the next record to read. Blocks for up to {@code apiTimeout} if the position has to be
+     * looked up.
      *
-     * @throws TimeoutException when it is not known by then; trying again is safe
-     * @throws IllegalStateException when the partition is not assigned, or on the client's thread
+     * @throws TimeoutException if the position is not known in time; it is safe to retry
+     * @throws IllegalStateException if the partition is not assigned, or if called on the client's event loop
      */
     public long position(TopicPartition partition) {
         parts.checkMayWait();
@@ -248,29 +272,34 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Reads these partitions no more until they are resumed; what was fetched of them is dropped, and fetched again then.
+     * Suspends consumption from the partitions until they are resumed. Their prefetched records are discarded and
+     * fetched again later.
      *
-     * @throws IllegalStateException when one is not assigned
+     * @throws IllegalStateException if a partition is not assigned
      */
     public void pause(Collection<TopicPartition> partitions) {
         change(fetcher -> partitions.forEach(p -> fetcher.pause(fetcher.get(p), true, System.nanoTime())));
     }
 
-    /** The opposite of {@link #pause}; throws as that. */
+    /**
+     * Resumes partitions that were paused with {@link #pause}.
+     *
+     * @throws IllegalStateException if a partition is not assigned
+     */
     public void resume(Collection<TopicPartition> partitions) {
         change(fetcher -> partitions.forEach(p -> fetcher.pause(fetcher.get(p), false, System.nanoTime())));
     }
 
-    /** The partitions that are paused. */
+    /** Returns the paused partitions. */
     public PartitionSet paused() {
         return parts.shared.get(Fetcher::paused);
     }
 
     /**
-     * How many offsets the position is behind the end, as the last fetch told it; empty while neither is known. With
-     * read_committed, behind the last stable offset.
+     * Returns the lag of a partition as of the last fetch: the distance from the position to the high watermark, or to
+     * the last stable offset with {@code read_committed}. The result is empty while either offset is unknown.
      *
-     * @throws IllegalStateException when the partition is not assigned
+     * @throws IllegalStateException if the partition is not assigned
      */
     public OptionalLong lag(TopicPartition partition) {
         long lag = parts.shared.get(fetcher -> fetcher.positions().lag(fetcher.get(partition)));
@@ -280,35 +309,41 @@ public final class Consumer<K, V> implements AutoCloseable {
     // ---- commits
 
     /**
-     * Commits the positions that have moved since they were last committed, and waits for it, at most {@code apiTimeout}. In the
-     * polling form everything that polls have returned counts as read.
+     * Commits the positions that have changed since their last commit, and blocks for up to {@code apiTimeout}. For a
+     * polling consumer, the positions include all records that {@link #poll} has returned.
      *
-     * @throws org.apache.kafka.clients.consumer.CommitFailedException when a partition is another member's by now: its records
-     *     are read there again; do not commit again
-     * @throws TimeoutException when it is not known whether it took effect; committing again is safe
-     * @throws ApiException another reason of the broker's; committing again is safe, and pointless until that is mended
-     * @throws IllegalStateException without a group, on the client's thread, or closed
-     * @throws InterruptException when the thread is interrupted, which it is then again; the commit goes on
+     * @throws org.apache.kafka.clients.consumer.CommitFailedException if a partition now belongs to another member,
+     *     which will read its records again; do not retry
+     * @throws TimeoutException if the outcome is unknown; it is safe to retry
+     * @throws ApiException for any other broker error; it is safe to retry, but the commit fails until you fix the
+     *     cause
+     * @throws IllegalStateException if the consumer is closed or has no group, or if called on the client's event
+     *     loop
+     * @throws InterruptException if the thread is interrupted; its interrupt status is restored, and the commit
+     *     continues
      */
     public void commit() {
         parts.checkMayWait();
         waits.await(commitAsync());
     }
 
-    /** As {@link #commit()}, for these offsets: of the next record to read in each partition. */
+    /** Like {@link #commit()}, but commits the given offsets. Each should be the offset of the next record to read. */
     public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         parts.checkMayWait();
         waits.await(commitAsync(offsets));
     }
 
-    /** As {@link #commit()} without waiting. Commits take effect in the order of the calls; completes on the client's thread. */
+    /**
+     * Like {@link #commit()}, but does not block. Commits take effect in the order of the calls. The future completes
+     * on the client's event loop.
+     */
     public CompletableFuture<Void> commitAsync() {
         parts.checkOpen();
         parts.checkGroup();
         return parts.commits.commitRead(null);
     }
 
-    /** As {@link #commitAsync()}, for these offsets. */
+    /** Like {@link #commitAsync()}, but commits the given offsets. */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
         parts.checkOpen();
         parts.checkGroup();
@@ -316,28 +351,30 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Takes the positions that have moved since they were last taken or committed, for a producer that commits them in its
-     * transaction, together with the results: exactly once. With them comes who this member was at the last poll, so that the group
-     * refuses them when others read these partitions by now.
+     * Returns the positions that have changed since they were last taken or committed. For exactly-once processing,
+     * pass them to a transactional producer, which commits them together with its output. The result includes this
+     * member's identity as of the last poll, so the group rejects the commit if the partitions have since been
+     * reassigned.
      *
-     * @throws org.apache.kafka.common.errors.TransactionAbortableException when that is known already: abort the transaction
-     * @throws IllegalStateException without a group, with automatic commits or a handler, or closed
+     * @throws org.apache.kafka.common.errors.TransactionAbortableException if the partitions are already known to
+     *     have been reassigned; abort the transaction
+     * @throws IllegalStateException if the consumer is closed, has no group, or uses automatic commits or a handler
      */
     public MemberOffsets takeOffsets() {
         parts.checkOpen();
         parts.checkGroup();
         if (push != null || parts.autoCommit.wanted()) {
             throw new IllegalStateException(
-                    "offsets are committed automatically or by handlers: switch that off (autoCommit), and poll");
+                    "takeOffsets requires a polling consumer without automatic commits; disable autoCommit and" + " use poll instead of a handler");
         }
         return parts.commits.take(polling.polledAs());
     }
 
     /**
-     * Goes back, in all assigned partitions, to what the group has committed, or else to where {@link OffsetReset} says: after a
-     * transaction was aborted that had {@linkplain #takeOffsets taken} positions.
+     * Rewinds all assigned partitions to their committed offsets, or applies {@link OffsetReset} where there is none.
+     * Call this after aborting a transaction for which you called {@link #takeOffsets}.
      *
-     * @throws IllegalStateException without a group, or closed
+     * @throws IllegalStateException if the consumer is closed or has no group
      */
     public void seekToCommitted() {
         parts.checkOpen();
@@ -346,10 +383,12 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * What the group has committed; partitions without are missing. Waits at most {@code apiTimeout}.
+     * Returns the group's committed offsets, omitting partitions that have none. Blocks for up to {@code apiTimeout}.
      *
-     * @throws TimeoutException when it is not known by then; trying again is safe, as after any ApiException
-     * @throws IllegalStateException without a group, on the client's thread, or closed
+     * @throws TimeoutException if the offsets are not available in time; it is safe to retry, as after any
+     *     ApiException
+     * @throws IllegalStateException if the consumer is closed or has no group, or if called on the client's event
+     *     loop
      */
     public Map<TopicPartition, OffsetAndMetadata> committed(Collection<TopicPartition> partitions) {
         parts.checkMayWait();
@@ -357,12 +396,14 @@ public final class Consumer<K, V> implements AutoCloseable {
         return waits.await(parts.commits.committed(PartitionSet.of(partitions)));
     }
 
-    // ---- what brokers know
+    // ---- metadata and log offsets
 
     /**
-     * How many partitions a topic has; waits until it is known, at most {@code apiTimeout}. The topic stays in use.
+     * Returns the number of partitions of a topic, blocking for up to {@code apiTimeout}. The consumer keeps tracking
+     * the topic's metadata afterward.
      *
-     * @throws TimeoutException when it is not known by then: it may not exist; trying again is safe
+     * @throws TimeoutException if the metadata is not available in time, possibly because the topic does not exist;
+     *     it is safe to retry
      */
     public int partitionCount(String topic) {
         parts.checkMayWait();
@@ -370,51 +411,56 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * The offsets of the oldest records. Waits at most {@code apiTimeout}.
+     * Returns the log start offset of each partition. Blocks for up to {@code apiTimeout}.
      *
-     * @throws TimeoutException when they are not known by then; trying again is safe, as after any ApiException
-     * @throws IllegalStateException on the client's thread, or closed
+     * @throws TimeoutException if the offsets are not available in time; it is safe to retry, as after any
+     *     ApiException
+     * @throws IllegalStateException if the consumer is closed, or if called on the client's event loop
      */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
         return logs.ends(partitions, OffsetRequests.EARLIEST);
     }
 
-    /** The offsets of the next records to be written, or with read_committed the last stable offsets; throws as the above. */
+    /**
+     * Returns the end offset of each partition: the high watermark, or the last stable offset with
+     * {@code read_committed}. Blocks and throws like {@link #beginningOffsets}.
+     */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return logs.ends(partitions, OffsetRequests.LATEST);
     }
 
     /**
-     * The first record of each partition whose timestamp is not before the given one (milliseconds since the epoch); partitions
-     * without such a record are missing. Throws as {@link #beginningOffsets}.
+     * Returns, for each partition, the offset of the first record whose timestamp is at or after the given time
+     * (milliseconds since the epoch). Partitions without such a record are omitted. Blocks and throws like
+     * {@link #beginningOffsets}.
      *
-     * @throws IllegalArgumentException when a timestamp is negative
+     * @throws IllegalArgumentException if a timestamp is negative
      */
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(Map<TopicPartition, Long> timestampsMs) {
         return logs.atTimes(timestampsMs);
     }
 
-    /** The map of the cluster as the consumer has it. */
+    /** Returns the consumer's current routing table. */
     public RoutingTable routing() {
         return parts.cluster.routing();
     }
 
-    // ---- end
+    // ---- closing
 
-    /** As {@link #close(Duration)} with {@code apiTimeout}. */
+    /** Calls {@link #close(Duration)} with {@code apiTimeout} as the limit. */
     @Override
     public void close() {
         close(parts.config.apiTimeout());
     }
 
     /**
-     * Ends handlers after the records in hand, commits what was read where that is automatic, leaves the group, and ends: all
-     * that at most {@code limit}. A second call does nothing.
+     * Closes the consumer, blocking for at most {@code limit}. It lets handlers finish their current records, commits
+     * the positions if automatic commits are enabled, and leaves the group. Further calls have no effect.
      *
-     * @return whether everything was done before the limit; if not, records may be read again, and the group waits for the
-     *     session timeout
-     * @throws InterruptException when the thread is interrupted while it waits: the consumer is closed all the same
-     * @throws IllegalStateException on the client's own thread, and in a handler, which would wait for themselves
+     * @return true if all steps finished within the limit; otherwise records may be consumed again, and the group
+     *     waits for the session timeout
+     * @throws InterruptException if the thread is interrupted while blocked; the consumer is still closed
+     * @throws IllegalStateException if called on the client's event loop or from a handler, where it would deadlock
      */
     public boolean close(Duration limit) {
         synchronized (this) {
@@ -423,7 +469,7 @@ public final class Consumer<K, V> implements AutoCloseable {
             }
             parts.checkMayWait();
             if (push != null && push.contains(Thread.currentThread())) {
-                throw new IllegalStateException("close must not be called by a handler");
+                throw new IllegalStateException("close must not be called from a handler");
             }
             parts.markClosed();
         }

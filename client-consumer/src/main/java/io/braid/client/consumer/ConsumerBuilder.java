@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 
-/** Collects how a consumer works; see {@link ConsumerConfig} for what each setting means. Not thread-safe. */
+/** Builds a consumer. See {@link ConsumerConfig} for the meaning of each setting. Not thread-safe. */
 public final class ConsumerBuilder<K, V> {
     private final ClientConfig.Builder client;
     private final Deserializer<K> keyDeserializer;
     private final Deserializer<V> valueDeserializer;
     private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
-    private MeterRegistry registry = new CompositeMeterRegistry(); // which, without others in it, counts nothing
+    private MeterRegistry registry = new CompositeMeterRegistry(); // an empty composite registry records nothing
     private Optional<GroupConfig.Builder> group = Optional.empty();
     private int fetchMinBytes = 1;
     private Duration fetchMaxWait = Duration.ofMillis(500);
@@ -40,18 +40,18 @@ public final class ConsumerBuilder<K, V> {
         this.valueDeserializer = Objects.requireNonNull(valueDeserializer, "valueDeserializer");
     }
 
-    /** Sets how the cluster is reached: client id, time-outs, TLS, login, the thread to use. */
+    /** Configures the connection to the cluster: client id, timeouts, TLS, authentication and event loop. */
     public ConsumerBuilder<K, V> client(Consumer<ClientConfig.Builder> settings) {
         settings.accept(client);
         return this;
     }
 
-    /** The group to take part in, and to commit for; without one there is neither. */
+    /** Sets the consumer group. Without a group, the consumer can neither subscribe nor commit offsets. */
     public ConsumerBuilder<K, V> group(String id) {
         return group(id, settings -> {});
     }
 
-    /** Likewise, with settings of the membership. */
+    /** Sets the consumer group and configures the membership. */
     public ConsumerBuilder<K, V> group(String id, Consumer<GroupConfig.Builder> settings) {
         GroupConfig.Builder builder = GroupConfig.builder(id);
         settings.accept(builder);
@@ -124,28 +124,32 @@ public final class ConsumerBuilder<K, V> {
         return this;
     }
 
-    /** Called in the order in which they were added. */
+    /** Adds an interceptor. Interceptors are called in the order in which they were added. */
     public ConsumerBuilder<K, V> interceptor(ConsumerInterceptor<K, V> interceptor) {
         interceptors.add(Objects.requireNonNull(interceptor, "interceptor"));
         return this;
     }
 
-    /** Where the consumer's meters go: {@code braid.consumer.*}, tagged with the client id. */
+    /**
+     * Sets the registry for the consumer's metrics. They are named {@code braid.consumer.*} and tagged with the client
+     * id.
+     */
     public ConsumerBuilder<K, V> metrics(MeterRegistry meters) {
         registry = Objects.requireNonNull(meters, "metrics");
         return this;
     }
 
     /**
-     * A consumer that begins to connect, and returns at once: that a cluster cannot be reached shows in what is asked of it.
+     * Creates the consumer, which connects in the background. This method does not block; an unreachable cluster only
+     * affects later calls.
      *
-     * @throws IllegalArgumentException naming the setting that is out of its range
+     * @throws IllegalArgumentException if a setting is out of range
      */
     public io.braid.client.consumer.Consumer<K, V> build() {
         return new io.braid.client.consumer.Consumer<>(this);
     }
 
-    /** What is set by now; throws as {@link #build}. */
+    /** Returns the current settings, validated as in {@link #build}. */
     public ConsumerConfig config() {
         return new ConsumerConfig(
                 client.build(),
@@ -180,7 +184,7 @@ public final class ConsumerBuilder<K, V> {
         return registry;
     }
 
-    /** What is set by now of the part in a group, if there is one; throws as {@link #build}. */
+    /** Returns the current group settings, if any, validated as in {@link #build}. */
     public Optional<GroupConfig> group() {
         return group.map(GroupConfig.Builder::build);
     }

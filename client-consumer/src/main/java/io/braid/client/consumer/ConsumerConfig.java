@@ -6,23 +6,26 @@ import java.util.Objects;
 import org.apache.kafka.common.IsolationLevel;
 
 /**
- * How a consumer works. Immutable.
+ * The settings of a consumer. Immutable.
  *
- * @param client how the cluster is reached
- * @param fetchMinBytes a broker answers when it has this much, or {@code fetchMaxWait} is over
- * @param fetchMaxWait how long a broker may wait for data; below the request time-out
- * @param fetchMaxBytes of one answer, unless its first batch is larger; at least 1 KB
- * @param partitionMaxBytes of one partition in an answer, likewise
- * @param prefetchBytes memory for what was fetched and is not read yet, and for answers on their way; only a first batch above
- *     {@code fetchMaxBytes} comes on top. At least 64 KB, and twice {@code fetchMaxBytes}
- * @param maxPollRecords of one poll
- * @param isolation whether records of transactions that are open, or were aborted, are read
- * @param reset where to begin without a position
- * @param checkCrc whether batches are checked against their CRC
- * @param rack where the consumer is: brokers then may send it to a replica there (KIP-392); "" for nowhere
- * @param autoCommit whether what was read is committed by interval, at a rebalance and at close; only with a group
- * @param autoCommitInterval between such commits
- * @param apiTimeout how long a call that asks a broker tries, unless it says otherwise
+ * @param client the connection settings
+ * @param fetchMinBytes the amount of data that a broker waits for before it responds, for up to
+ *     {@code fetchMaxWait}
+ * @param fetchMaxWait how long a broker may wait for data; must be less than the request timeout
+ * @param fetchMaxBytes the maximum size of a fetch response, unless its first batch is larger; at least 1 KB
+ * @param partitionMaxBytes the maximum size of one partition's data in a response, with the same exception and
+ *     minimum
+ * @param prefetchBytes the memory for fetched but unread records and for in-flight responses. Only a first batch
+ *     larger than {@code fetchMaxBytes} can exceed it. Must be at least 64 KB and at least twice {@code fetchMaxBytes}.
+ * @param maxPollRecords the maximum number of records that one poll returns
+ * @param isolation whether records of open and aborted transactions are returned
+ * @param reset where to start in a partition that has no valid position
+ * @param checkCrc whether the checksums of batches are verified
+ * @param rack the consumer's rack, which lets brokers direct it to a nearby replica (KIP-392); the empty string for
+ *     none
+ * @param autoCommit whether positions are committed periodically, on rebalance and on close; requires a group
+ * @param autoCommitInterval the time between automatic commits
+ * @param apiTimeout the default timeout of methods that block on a broker
  */
 public record ConsumerConfig(
         ClientConfig client,

@@ -4,16 +4,19 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Sees what is read and what is committed. Thread-safe; exceptions are logged and ignored. */
+/**
+ * Intercepts consumed records and committed offsets. Implementations must be thread-safe. Their exceptions are logged
+ * and ignored.
+ */
 public interface ConsumerInterceptor<K, V> {
     /**
-     * The records to give in place of these; on the thread that polls, or the one that calls the handler. What is left out
-     * counts as read.
+     * Returns the records to deliver in place of the given ones. Omitted records count as consumed. Called on the
+     * polling thread or the handler's thread.
      */
     default ConsumerRecords<K, V> onConsume(ConsumerRecords<K, V> records) {
         return records;
     }
 
-    /** These offsets were committed; on the client's thread, must not block. */
+    /** Called after offsets have been committed. Runs on the client's event loop and must not block. */
     default void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
 }

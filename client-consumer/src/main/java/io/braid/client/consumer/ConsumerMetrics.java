@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What a consumer counts: for each answer, poll or commit, never for each record. Thread-safe. */
+/** The consumer's metrics. They are updated per response, poll or commit, never per record. Thread-safe. */
 final class ConsumerMetrics {
     private final MeterRegistry registry;
     private final Tags tags;
@@ -30,24 +30,24 @@ final class ConsumerMetrics {
     ConsumerMetrics(MeterRegistry registry, String clientId) {
         this.registry = registry;
         this.tags = Tags.of("client.id", clientId);
-        records = counter("records", "Records given to the application");
+        records = counter("records", "Records delivered to the application");
         bytes = keep(Counter.builder("braid.consumer.bytes")
                 .description("Bytes of batches received")
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry));
-        errors = counter("errors", "Partitions that a broker refused to read from, each time");
+        errors = counter("errors", "Partition errors in fetch responses");
         commits = counter("commits", "Commits that succeeded");
         failedCommits = counter("commit.failures", "Commits that failed");
-        handlerFailures = counter("handler.failures", "Records that a handler failed with, each time");
-        rebalances = counter("rebalances", "Times that partitions came or went");
+        handlerFailures = counter("handler.failures", "Failed attempts by a handler to process a record");
+        rebalances = counter("rebalances", "Times that partitions were assigned, revoked or lost");
         fetchBytes = keep(DistributionSummary.builder("braid.consumer.fetch.size")
-                .description("Size of the batches of an answer")
+                .description("Size of the batches in a fetch response")
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry));
         fetches = keep(Timer.builder("braid.consumer.fetch.latency")
-                .description("From sending a fetch to its answer, the broker's wait for data included")
+                .description("Time from sending a fetch request to receiving its response, including the broker's wait for data")
                 .tags(tags)
                 .register(registry));
     }
@@ -59,16 +59,16 @@ final class ConsumerMetrics {
                 .register(registry));
     }
 
-    /** Adds what is read when it is asked for. */
+    /** Registers the gauges. */
     void gauges(
             Supplier<Number> bufferedBytes,
             Supplier<Number> retainedBytes,
             Supplier<Number> partitions,
             Supplier<Number> lag) {
-        gauge("buffer.used", "Bytes of batches that wait to be read", "bytes", bufferedBytes);
-        gauge("buffer.held", "Memory that answers hold until they are read", "bytes", retainedBytes);
+        gauge("buffer.used", "Bytes of fetched batches that have not been read", "bytes", bufferedBytes);
+        gauge("buffer.held", "Memory held by fetch responses until they have been read", "bytes", retainedBytes);
         gauge("partitions", "Partitions assigned", null, partitions);
-        gauge("lag.max", "Records behind the end in the partition that is furthest behind", null, lag);
+        gauge("lag.max", "Maximum lag of any assigned partition, in records", null, lag);
     }
 
     private void gauge(String name, String description, String unit, Supplier<Number> value) {
@@ -110,7 +110,7 @@ final class ConsumerMetrics {
         rebalances.increment();
     }
 
-    /** Takes the meters out of the registry. */
+    /** Removes the meters from the registry. */
     void close() {
         meters.forEach(registry::remove);
     }

@@ -10,8 +10,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a consumer is made of in both its forms, and how that hangs together. Each part says who owns it; the methods here may be
- * called by any thread.
+ * Creates and connects the components that polling and handler-based consumers share. Each component documents its
+ * owner thread. The methods of this class may be called on any thread.
  */
 final class ConsumerParts {
     final ConsumerConfig config;
@@ -27,7 +27,7 @@ final class ConsumerParts {
     final Optional<GroupMember> member;
     private volatile boolean closed;
 
-    /** @param onCommitted hears of what was committed, on the event loop */
+    /** @param onCommitted notified of committed offsets, on the event loop */
     ConsumerParts(ConsumerBuilder<?, ?> builder, Consumer<Map<TopicPartition, OffsetAndMetadata>> onCommitted) {
         config = builder.config();
         metrics = new ConsumerMetrics(builder.registry(), config.client().clientId());
@@ -63,7 +63,7 @@ final class ConsumerParts {
         wakeLoop();
     }
 
-    /** On the event loop, as partitions of the same topics may be coming back there. */
+    /** Releases the topics on the event loop, where partitions of the same topics may be reassigned. */
     private void onRemoved(PartitionSet removed) {
         if (!cluster.eventLoop().isShuttingDown()) {
             cluster.eventLoop()
@@ -79,7 +79,9 @@ final class ConsumerParts {
         loop.wake();
     }
 
-    /** The application is alive, and does what is to be done from time to time; called by the owner of the automatic commits. */
+    /**
+     * Reports that the application is alive and runs periodic work. Called by the thread that owns automatic commits.
+     */
     void alive(long nowNs) {
         member.ifPresent(GroupMember::alive);
         autoCommit.poll(nowNs);
@@ -87,7 +89,7 @@ final class ConsumerParts {
 
     // ---- failures
 
-    /** Throws the failure of the membership, or the oldest one of reading, if there is one. */
+    /** Throws the membership failure or the oldest read failure, if there is one. */
     void throwFailure() {
         if (rebalances.failure() != null) {
             throw rebalances.failure();
@@ -98,19 +100,19 @@ final class ConsumerParts {
         }
     }
 
-    /** Each failure once; null when there is none. */
+    /** Returns the next unreported failure, or null. */
     RuntimeException takeFailure() {
         RuntimeException failure = shared.get(Fetcher::takeFailure);
         return failure == null ? rebalances.takeFailure() : failure;
     }
 
-    // ---- what may be called
+    // ---- state checks
 
     boolean closed() {
         return closed;
     }
 
-    /** Nothing more may be called; what is under way still ends. */
+    /** Rejects further calls. Operations in progress still complete. */
     void markClosed() {
         closed = true;
     }
@@ -121,17 +123,17 @@ final class ConsumerParts {
         }
     }
 
-    /** To be called before waiting for the client's thread, which must not wait for itself. */
+    /** Must be called before blocking on the event loop, which would otherwise deadlock by waiting for itself. */
     void checkMayWait() {
         checkOpen();
         if (cluster.eventLoop().inEventLoop()) {
-            throw new IllegalStateException("this waits, and must not be called on the client's own thread");
+            throw new IllegalStateException("this method blocks and must not be called on the client's event loop");
         }
     }
 
     void checkGroup() {
         if (member.isEmpty()) {
-            throw new IllegalStateException("the consumer has no group: name one by ConsumerBuilder.group");
+            throw new IllegalStateException("the consumer has no group; set one with ConsumerBuilder.group");
         }
     }
 }

@@ -7,12 +7,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * A record of a partition. Immutable, and independent of the consumer that read it.
+ * A record read from a partition. It is immutable and does not reference the consumer's buffers.
  *
- * @param leaderEpoch of the leader that took the record, or -1 where it is not known
+ * @param leaderEpoch the epoch of the leader that appended the record, or -1 if unknown
  * @param timestampMs milliseconds since the epoch, or -1
- * @param key null when it has none
- * @param value null for a tombstone
+ * @param key the key, or null if the record has none
+ * @param value the value, or null for a tombstone
  */
 public record ConsumerRecord<K, V>(
         TopicPartition topicPartition,

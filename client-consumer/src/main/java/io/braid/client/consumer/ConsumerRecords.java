@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a poll returned: records of each partition in the order of their offsets. Immutable. */
+/** The records returned by a poll. The records of each partition are in offset order. Immutable. */
 public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V>> {
     private final List<List<ConsumerRecord<K, V>>>
-            runs; // of one partition each, none empty; a partition may have several
+            runs; // each run is non-empty and from one partition; a partition may have several
     private final int count;
 
     private ConsumerRecords(List<List<ConsumerRecord<K, V>>> runs) {
@@ -20,7 +20,10 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
         this.count = runs.stream().mapToInt(List::size).sum();
     }
 
-    /** From records of one partition each, in their order; for interceptors and tests too. */
+    /**
+     * Creates an instance from lists that each hold records of one partition in offset order. Useful for interceptors
+     * and tests.
+     */
     public static <K, V> ConsumerRecords<K, V> of(List<List<ConsumerRecord<K, V>>> runs) {
         return new ConsumerRecords<>(runs.stream().filter(run -> !run.isEmpty()).toList());
     }
@@ -41,7 +44,7 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
         return runs.stream().map(run -> run.get(0).topicPartition()).collect(Collectors.toSet());
     }
 
-    /** The records of one partition. */
+    /** Returns the records of one partition. */
     public List<ConsumerRecord<K, V>> records(TopicPartition partition) {
         List<ConsumerRecord<K, V>> found = new ArrayList<>();
         for (List<ConsumerRecord<K, V>> run : runs) {
@@ -52,7 +55,7 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
         return found;
     }
 
-    /** Partition by partition. */
+    /** Iterates over the records, partition by partition. */
     @Override
     public Iterator<ConsumerRecord<K, V>> iterator() {
         return new Iterator<>() {

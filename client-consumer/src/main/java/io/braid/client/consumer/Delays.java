@@ -3,16 +3,16 @@ package io.braid.client.consumer;
 import java.util.PriorityQueue;
 
 /**
- * Partitions that are not fetched, or looked up, for a while: after an error, longer with each in a row. Owned as the {@link
- * Fetcher} is.
+ * Tracks partitions that are backing off from fetches and lookups after an error. The backoff grows with each
+ * consecutive error. Guarded by the {@link Fetcher}'s lock.
  */
 final class Delays {
     private final FetchSettings settings;
     private final FetchSessions sessions;
     private final PriorityQueue<Delay> delays =
-            new PriorityQueue<>((a, b) -> Long.compare(a.untilNs() - b.untilNs(), 0)); // some are outdated
+            new PriorityQueue<>((a, b) -> Long.compare(a.untilNs() - b.untilNs(), 0)); // may contain obsolete entries
 
-    /** A partition rests, unless it was told otherwise since. */
+    /** A partition's backoff, which may have been superseded. */
     private record Delay(AssignedPartition partition, long untilNs) {}
 
     Delays(FetchSettings settings, FetchSessions sessions) {
@@ -31,8 +31,8 @@ final class Delays {
     }
 
     /**
-     * Time has passed: what waited for it goes on. Returns when to come again, in nanoseconds from now; {@link Long#MAX_VALUE}
-     * for never.
+     * Resumes the partitions whose backoff has expired. Returns the nanoseconds until the next expiry, or
+     * {@link Long#MAX_VALUE} if there is none.
      */
     long tick(long nowNs) {
         for (Delay next = delays.peek(); next != null && next.untilNs() - nowNs <= 0; next = delays.peek()) {

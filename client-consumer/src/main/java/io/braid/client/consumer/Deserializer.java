@@ -4,19 +4,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
 
-/** Makes objects of the bytes of keys or values. It must be thread-safe when records are handled in parallel. */
+/** Converts bytes to keys or values. Implementations must be thread-safe if records are handled in parallel. */
 @FunctionalInterface
 public interface Deserializer<T> {
     /**
-     * The object.
+     * Deserializes a key or value.
      *
-     * @param data from position to limit: a view of what was received, which is used again after the call, so what is to be
-     *     kept must be copied. Never null: a key or value that is null is given to nobody, and is null in its record
-     * @throws RuntimeException when the bytes are not what is expected; see {@link Consumer#poll} for what follows
+     * @param data the bytes between position and limit. This is a view of a buffer that is reused after the call,
+     *     so copy any bytes that you keep. It is never null, because null keys and values bypass the deserializer.
+     * @throws RuntimeException if the bytes are invalid; see {@link Consumer} for how the error is reported
      */
     T deserialize(String topic, ByteBuffer data);
 
-    /** UTF-8. */
+    /** Returns a deserializer that decodes UTF-8 strings. */
     static Deserializer<String> string() {
         return (topic, data) -> new String(Bytes.copy(data), StandardCharsets.UTF_8);
     }
@@ -25,12 +25,15 @@ public interface Deserializer<T> {
         return (topic, data) -> Bytes.copy(data);
     }
 
-    /** For bytes that nobody looks at: what it makes is always null, and costs nothing. */
+    /** Returns a deserializer that ignores the bytes and always returns null. */
     static Deserializer<Void> none() {
         return (topic, data) -> null;
     }
 
-    /** From a function of a copy of the bytes: {@code kafkaDeserializer::deserialize} fits. */
+    /**
+     * Returns a deserializer that passes a copy of the bytes to a function, such as
+     * {@code kafkaDeserializer::deserialize}.
+     */
     static <T> Deserializer<T> ofBytes(BiFunction<String, byte[], T> function) {
         return (topic, data) -> function.apply(topic, Bytes.copy(data));
     }

@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * What brokers' answers to fetches bring: records to keep, and errors, of the whole answer or of one partition. Owned as the
- * {@link Fetcher} is.
+ * Handles fetch responses: buffers their records, and reacts to top-level and partition errors. Guarded by the
+ * {@link Fetcher}'s lock.
  */
 final class FetchAnswers {
     private final FetchSettings settings;
@@ -42,7 +42,7 @@ final class FetchAnswers {
         this.failures = failures;
     }
 
-    /** Partitions that answers were taken for, since the beginning. */
+    /** Returns the total number of partition responses processed. */
     long touched() {
         return touched;
     }
@@ -97,7 +97,7 @@ final class FetchAnswers {
         return true;
     }
 
-    // ---- of one partition: each returns whether it says that the routing table is old
+    // ---- partition responses; the boolean methods return whether the routing table is stale
 
     private boolean onData(AssignedPartition partition, PartitionData data, Frame frame, long nowNs) {
         Errors error = Errors.forCode(data.errorCode());
@@ -132,7 +132,7 @@ final class FetchAnswers {
                             partition.name,
                             partition.fetchOffset,
                             partition.fetchOffset + 1,
-                            "an answer without a whole batch of format 2",
+                            "the response contains no complete batch in format v2",
                             null),
                     nowNs);
             return;
@@ -161,7 +161,7 @@ final class FetchAnswers {
     }
 
     private void onOutOfRange(AssignedPartition partition, long nowNs) {
-        if (partition.preferred != AssignedPartition.NO_BROKER) { // a follower may be behind: the leader knows
+        if (partition.preferred != AssignedPartition.NO_BROKER) { // the follower may be lagging, so check with the leader
             partition.preferred = AssignedPartition.NO_BROKER;
             sessions.place(partition, nowNs);
             return;
@@ -173,7 +173,7 @@ final class FetchAnswers {
         }
         if (partition.chunks.isEmpty() && partition.taken == null) {
             positions.beginByReset(partition, nowNs);
-        } else { // what was fetched is read first: then it is asked again
+        } else { // read the buffered records first, then fetch again
             delays.delay(partition, nowNs);
         }
     }

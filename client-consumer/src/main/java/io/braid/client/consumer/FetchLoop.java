@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what the {@link Fetcher} decides: sends fetches and lookups, hands on their answers. Owned by the event loop; {@link
- * #wake} may be called by any thread.
+ * Carries out the {@link Fetcher}'s decisions: sends fetches and offset lookups, and passes on the responses. Owned by
+ * the event loop; any thread may call {@link #wake}.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class FetchLoop implements ClusterClient.Listener {
     private static final Logger log = LoggerFactory.getLogger(FetchLoop.class);
     private static final int FETCH_VERSIONS = 17;
@@ -47,11 +47,11 @@ final class FetchLoop implements ClusterClient.Listener {
     private final AtomicBoolean routingChanged = new AtomicBoolean();
     private boolean closed;
 
-    /** Where committed offsets come from; on the event loop. */
+    /** Fetches committed offsets. Called on the event loop. */
     interface CommittedSource {
         /**
-         * Gives each partition back by {@link LookupAnswers#onCommitted} or {@link LookupAnswers#onLookupFailed}, and wakes the
-         * loop.
+         * Completes each partition with {@link LookupAnswers#onCommitted} or {@link LookupAnswers#onLookupFailed}, and
+         * wakes the loop.
          */
         void look(List<AssignedPartition> partitions);
     }
@@ -70,12 +70,12 @@ final class FetchLoop implements ClusterClient.Listener {
         this.alarm = new Alarm(cluster.eventLoop(), this::poll);
     }
 
-    /** There may be something to do; any thread. */
+    /** Signals that there may be work. May be called on any thread. */
     void wake() {
         alarm.now();
     }
 
-    /** One look at everything: what to look up, what to fetch, when to look again. */
+    /** Runs one pass: sends lookups and fetches, and schedules the next pass. */
     private void poll() {
         if (closed) {
             return;
@@ -96,7 +96,7 @@ final class FetchLoop implements ClusterClient.Listener {
 
     // ---- fetching
 
-    /** Sends a broker's next request. Returns when to try again if it cannot be reached now. */
+    /** Sends a broker's next fetch. Returns the nanoseconds until the next attempt if the broker is unreachable. */
     private long serve(FetchSession session, long nowNs) {
         Optional<BrokerLink> link = cluster.link(session.broker, nowNs);
         if (link.isEmpty() || !link.get().ready()) {
@@ -106,7 +106,7 @@ final class FetchLoop implements ClusterClient.Listener {
                 return Long.MAX_VALUE;
             }
             long pauseNs = link.get().retryInNs(nowNs);
-            return pauseNs > 0 ? pauseNs : Long.MAX_VALUE; // on its way, we shall hear of it
+            return pauseNs > 0 ? pauseNs : Long.MAX_VALUE; // while connecting, the link will notify us
         }
         send(session, link.get());
         return Long.MAX_VALUE;
@@ -132,7 +132,7 @@ final class FetchLoop implements ClusterClient.Listener {
             FetchSession.Call call, BrokerLink from, LeasedResponse leased, Throwable thrown, long sentNs) {
         long nowNs = System.nanoTime();
         if (thrown != null) {
-            log.debug("fetch lost broker={} cause={}", call.session().broker, thrown.toString());
+            log.debug("fetch failed broker={} cause={}", call.session().broker, thrown.toString());
             shared.change(fetcher -> {
                 if (thrown instanceof IllegalArgumentException) {
                     fetcher.sessions().onUnusable(call, nowNs);
@@ -157,8 +157,8 @@ final class FetchLoop implements ClusterClient.Listener {
             if (stale) {
                 cluster.refresh();
             }
-        } catch (RuntimeException e) { // a fault of ours or the broker's: with a new session it may pass
-            log.error("a fetch answer could not be taken broker={}", call.session().broker, e);
+        } catch (RuntimeException e) { // a bug in the client or the broker; a new session may recover
+            log.error("cannot process fetch response broker={}", call.session().broker, e);
             shared.change(fetcher -> fetcher.sessions().onUnusable(call, nowNs));
         }
         shared.signal();
@@ -169,7 +169,10 @@ final class FetchLoop implements ClusterClient.Listener {
         poll();
     }
 
-    /** Leaders that errors tell of are learnt first, so that partitions go there at once. Returns the bytes of all records. */
+    /**
+     * Applies leader hints first, so that partitions move to their new leaders immediately. Returns the total size of
+     * the records.
+     */
     private long inspect(FetchResponseData response) {
         long bytes = 0;
         for (FetchableTopicResponse topic : response.responses()) {
@@ -186,7 +189,7 @@ final class FetchLoop implements ClusterClient.Listener {
     private void onError(FetchResponseData response, FetchableTopicResponse topic, PartitionData data) {
         String name = topic.topic().isEmpty() ? shared.get(fetcher -> fetcher.name(topic.topicId())) : topic.topic();
         log.debug(
-                "fetch refused topic={} partition={} error={}",
+                "fetch rejected topic={} partition={} error={}",
                 name,
                 data.partitionIndex(),
                 Errors.forCode(data.errorCode()));
@@ -236,7 +239,7 @@ final class FetchLoop implements ClusterClient.Listener {
         };
     }
 
-    /** A partition and the number of its lookup. */
+    /** A partition and the serial number of its lookup. */
     private record Asked(AssignedPartition partition, int lookup) {}
 
     private interface Asking
@@ -258,7 +261,7 @@ final class FetchLoop implements ClusterClient.Listener {
         byLeader.forEach((leader, questions) -> {
             Optional<BrokerLink> link = cluster.link(leader, nowNs);
             if (link.isEmpty()) {
-                cluster.refresh(); // the table names a leader, and not where it is
+                cluster.refresh(); // the routing table has no address for the leader
             }
             if (link.filter(BrokerLink::ready).isEmpty()) {
                 shared.change(fetcher -> questions.keySet().forEach(at -> {
@@ -301,14 +304,14 @@ final class FetchLoop implements ClusterClient.Listener {
         });
     }
 
-    // ---- what happens to the cluster
+    // ---- cluster events
 
     @Override
     public void onRouting(RoutingTable table) {
         renewRouting();
     }
 
-    /** The table is looked at soon, once for all that has changed by then: that costs as much as there are partitions. */
+    /** Schedules one pass over the routing table for all changes until then, because a pass visits every partition. */
     void renewRouting() {
         routingChanged.set(true);
         wake();
@@ -330,7 +333,7 @@ final class FetchLoop implements ClusterClient.Listener {
         alarm.at(System.nanoTime() + Math.max(1, link.retryInNs(System.nanoTime())));
     }
 
-    /** Ends the sessions at the brokers, without waiting for them. */
+    /** Closes the fetch sessions on the brokers, without waiting for responses. */
     void close() {
         closed = true;
         alarm.cancel();

@@ -16,20 +16,21 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What one broker is asked for, incrementally (KIP-227): after a first request that names every partition, a request names those
- * that are new, those whose offset has moved, and those to forget. So it costs what had data, not what is assigned.
+ * An incremental fetch session with one broker (KIP-227). The first request lists every partition. Later requests list
+ * only partitions that are new, have a new offset, or should be forgotten, so their cost depends on the partitions with
+ * data rather than on the assignment.
  *
  * <pre>
- * answer                                  the next request
+ * response                                next request
  * to a full request, with a session id    epoch 1 of that session
- * to a full request, without              full again: the broker keeps no session for us
- * to an incremental one                   the next epoch
+ * to a full request, without one          full again: the broker keeps no session
+ * to an incremental request               the next epoch
  * FETCH_SESSION_ID_NOT_FOUND              full, with a new session
- * any other error of the whole request    full, and the old session is closed
- * incomplete, or the connection was lost  full, and the old session is closed
+ * any other top-level error               full, closing the old session
+ * incomplete, or the connection was lost  full, closing the old session
  * </pre>
  *
- * <p>Owned as the {@link Fetcher} is.
+ * <p>Guarded by the {@link Fetcher}'s lock.
  */
 final class FetchSession {
     private static final int NO_SESSION = 0;
@@ -42,11 +43,11 @@ final class FetchSession {
     private final List<AssignedPartition> members = new ArrayList<>();
     private final Set<AssignedPartition> changed = new LinkedHashSet<>();
     private final Map<TopicPartition, AssignedPartition> forgotten =
-            new LinkedHashMap<>(); // still listed at the broker
+            new LinkedHashMap<>(); // still in the broker's session
     private int id = NO_SESSION;
     private int epoch = INITIAL_EPOCH;
-    private boolean byIds; // how the session's topics are named
-    private boolean outdated; // reset while a request is in flight
+    private boolean byIds; // whether the session identifies topics by id
+    private boolean outdated; // the session was reset while a request was in flight
     private boolean resting;
     private long restsUntilNs;
     private boolean inFlight;
@@ -58,12 +59,12 @@ final class FetchSession {
     /**
      * A request of this session.
      *
-     * @param full whether the answer has to name every partition of the request
-     * @param named partitions in it
+     * @param full whether the response must list every requested partition
+     * @param named the number of partitions in the request
      */
     record Call(FetchSession session, long serial, FetchRequestData request, boolean full, int named) {}
 
-    /** The request that ends the session at the broker, if there is one. */
+    /** Returns the request that closes the session on the broker, if there is a session. */
     Optional<FetchRequestData> last() {
         return id == NO_SESSION
                 ? Optional.empty()
@@ -78,12 +79,12 @@ final class FetchSession {
         return inFlight;
     }
 
-    /** Whether there is something to ask for, and nothing was asked that is not answered. */
+    /** Returns whether the session has partitions, has no request in flight, and is not backing off. */
     boolean maySend(long nowNs) {
         return !inFlight && !members.isEmpty() && !(resting && nowNs - restsUntilNs < 0);
     }
 
-    /** How long {@link #rest} still lasts; {@link Long#MAX_VALUE} when it is over. */
+    /** Returns the remaining backoff from {@link #rest} in nanoseconds, or {@link Long#MAX_VALUE} if it has expired. */
     long restsNs(long nowNs) {
         return resting && nowNs - restsUntilNs < 0 ? restsUntilNs - nowNs : Long.MAX_VALUE;
     }
@@ -97,7 +98,7 @@ final class FetchSession {
         return members;
     }
 
-    // ---- what is wanted
+    // ---- membership
 
     void add(AssignedPartition partition) {
         partition.session = this;
@@ -106,8 +107,8 @@ final class FetchSession {
         members.add(partition);
         AssignedPartition listed = forgotten.get(partition.name);
         if (listed != null && isSame(listed.topic, partition.topic)) {
-            // It may be another object of the same name. A broker forgets after it adds: both at once would lose the
-            // partition.
+            // This may be a new instance for the same partition. The broker processes removals after additions, so
+            // sending both would drop the partition.
             forgotten.remove(partition.name);
             partition.listedIn = this;
         }
@@ -132,7 +133,7 @@ final class FetchSession {
         }
     }
 
-    /** The next request has to name the partition. */
+    /** Includes the partition in the next request. */
     void touch(AssignedPartition partition) {
         changed.add(partition);
     }
@@ -140,10 +141,10 @@ final class FetchSession {
     // ---- requests
 
     /**
-     * The next request; its settings are the caller's to add.
+     * Builds the next request. The caller adds the remaining settings.
      *
-     * @param serial above that of all requests before
-     * @param partitionMaxBytes of each partition
+     * @param serial greater than that of all earlier requests
+     * @param partitionMaxBytes the size limit per partition
      */
     Call next(short version, long serial, int partitionMaxBytes) {
         boolean ids = version >= FIRST_VERSION_WITH_IDS;
@@ -218,13 +219,13 @@ final class FetchSession {
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     /**
-     * An answer came without an error of its own.
+     * Handles a response without a top-level error.
      *
-     * @param sessionId what the broker says
-     * @param answered partitions in it that are the session's
+     * @param sessionId the session id in the response
+     * @param answered the number of partitions in the response
      */
     void onAnswer(Call call, int sessionId, int answered) {
         inFlight = false;
@@ -239,24 +240,24 @@ final class FetchSession {
         }
     }
 
-    /** The whole request was refused. */
+    /** Handles a top-level error. */
     void onRefused(Errors error) {
         inFlight = false;
         reset(error != Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
-    /** No answer came. */
+    /** Handles a request that received no response. */
     void onLost() {
         inFlight = false;
         reset(true);
     }
 
-    /** What the broker was told is not true any more, since a topic is another one now: everything is to be named anew. */
+    /** Forces a full request, because a topic id has changed and the broker's session is stale. */
     void restart() {
         reset(true);
     }
 
-    /** @param closing whether the old session is named, so that the broker drops it */
+    /** @param closing whether to keep the old session id, so that the next request closes that session */
     private void reset(boolean closing) {
         id = closing ? id : NO_SESSION;
         epoch = INITIAL_EPOCH;

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which partition is fetched from which broker. A partition is in the session of its broker while it may be fetched, and in none
- * else: {@link #place} sees to that after anything of a partition has changed. Owned as the {@link Fetcher} is.
+ * Assigns partitions to the fetch sessions of their brokers. A partition is in a session exactly while it is fetchable;
+ * call {@link #place} after any change to its state. Guarded by the {@link Fetcher}'s lock.
  */
 final class FetchSessions {
     private final FetchSettings settings;
     private final ReceivedChunks received;
     private final Map<Integer, FetchSession> byBroker = new TreeMap<>();
-    private long serial; // of the last request
+    private long serial; // of the most recent request
     private long named;
 
     FetchSessions(FetchSettings settings, ReceivedChunks received) {
@@ -28,9 +28,9 @@ final class FetchSessions {
         return byBroker.values();
     }
 
-    // ---- who is where
+    // ---- membership
 
-    /** Puts a partition where it belongs after anything of it changed. */
+    /** Moves a partition to the correct session, or out of its session, after its state has changed. */
     void place(AssignedPartition partition, long nowNs) {
         if (partition.preferred != AssignedPartition.NO_BROKER && nowNs - partition.preferredUntilNs >= 0) {
             partition.preferred = AssignedPartition.NO_BROKER;
@@ -53,14 +53,17 @@ final class FetchSessions {
                 && received.hasRoom(partition);
     }
 
-    /** What is on its way of the partition is not wanted; it is to be placed again. */
+    /**
+     * Removes a partition from its session, so that in-flight data for it is ignored. The caller must then call
+     * {@link #place}.
+     */
     static void leave(AssignedPartition partition) {
         if (partition.session != null) {
             partition.session.remove(partition);
         }
     }
 
-    /** A broker is not there: replicas that were preferred are not any more. */
+    /** Returns the partitions of an unreachable preferred read replica to their leaders. */
     void backToLeaders(FetchSession session, long nowNs) {
         for (AssignedPartition partition : List.copyOf(session.members())) {
             if (partition.preferred != AssignedPartition.NO_BROKER) {
@@ -70,12 +73,12 @@ final class FetchSessions {
         }
     }
 
-    /** A topic is another one now: see {@link FetchSession#restart}. */
+    /** Restarts all sessions after a topic id has changed; see {@link FetchSession#restart}. */
     void restart() {
         byBroker.values().forEach(FetchSession::restart);
     }
 
-    /** Forgets brokers that are gone. */
+    /** Removes the sessions of brokers that have left the cluster. */
     void onRouting(RoutingTable table) {
         byBroker.values()
                 .removeIf(session -> session.isEmpty()
@@ -85,7 +88,7 @@ final class FetchSessions {
 
     // ---- requests
 
-    /** Sessions that may send a request now. */
+    /** Returns the sessions that may send a request now. */
     List<FetchSession> sendable(long nowNs) {
         List<FetchSession> found = new ArrayList<>();
         if (received.makeRoom()) {
@@ -98,12 +101,15 @@ final class FetchSessions {
         return found;
     }
 
-    /** Whether some session could send: to be asked when memory came free, since nobody else looks. */
+    /**
+     * Returns whether any session could send. Check this after freeing memory, because nothing else wakes the fetch
+     * loop then.
+     */
     boolean maySend(long nowNs) {
         return received.mayHaveRoom() && byBroker.values().stream().anyMatch(session -> session.maySend(nowNs));
     }
 
-    /** The next request of a session that may send; {@link FetchSession#next} says what is to be added to it. */
+    /** Builds the next request of a session that may send; see {@link FetchSession#next}. */
     FetchSession.Call next(FetchSession session, short version) {
         FetchSession.Call call = session.next(version, ++serial, settings.partitionMaxBytes());
         int brokers =
@@ -113,20 +119,23 @@ final class FetchSessions {
         return call;
     }
 
-    /** Partitions that requests have named, since the beginning. */
+    /** Returns the total number of partitions listed in requests. */
     long named() {
         return named;
     }
 
-    // ---- answers that are none, and pauses
+    // ---- failed requests and backoff
 
-    /** No answer came. What was sent to a follower goes back to the leader; the rest waits for the connection, or for news. */
+    /**
+     * Handles a missing response. Partitions fetched from a follower return to their leaders; the others wait for a
+     * reconnect or a metadata update.
+     */
     void onLost(FetchSession.Call call, long nowNs) {
         call.session().onLost();
         backToLeaders(call.session(), nowNs);
     }
 
-    /** The request could not be made, or not be understood: that takes a pause. */
+    /** Backs off after a request could not be built or its response could not be processed. */
     void onUnusable(FetchSession.Call call, long nowNs) {
         call.session().onLost();
         rest(call.session(), nowNs);
@@ -136,7 +145,10 @@ final class FetchSessions {
         session.rest(nowNs + settings.retryBackoffMaxNs());
     }
 
-    /** How long the first of those that rest still does; {@link Long#MAX_VALUE} when none does. */
+    /**
+     * Returns the nanoseconds until the first session's backoff expires, or {@link Long#MAX_VALUE} if no session is
+     * backing off.
+     */
     long restsNs(long nowNs) {
         long nextNs = Long.MAX_VALUE;
         for (FetchSession session : byBroker.values()) {

@@ -1,11 +1,11 @@
 package io.braid.client.consumer;
 
 /**
- * What the {@link Fetcher} needs of a consumer's settings. Immutable.
+ * The consumer settings that the {@link Fetcher} needs. Immutable.
  *
- * @param copiedBytes answers up to this size are copied: they lie in buffers that are larger than they are
- * @param fromCommitted whether partitions begin at their committed offsets
- * @param preferredForNs how long a replica that a leader named is used before the leader is asked again
+ * @param copiedBytes responses up to this size are copied, because they arrive in much larger buffers
+ * @param fromCommitted whether partitions start at their committed offsets
+ * @param preferredForNs how long a preferred read replica is used before the consumer returns to the leader
  */
 record FetchSettings(
         int fetchMaxBytes,

@@ -9,22 +9,23 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 
 /**
- * Decides what a consumer fetches from whom, and keeps what came until it is read. Pure: time and answers come in as
- * parameters, requests go out as values. Here is what concerns several of its parts, each of which owns one thing:
+ * Decides what the consumer fetches from which broker, and buffers the data until it is read. It does no I/O: time and
+ * responses are passed in, and requests are returned. This class coordinates the following components:
  *
  * <pre>
- * {@link AssignedTopics}   which partitions there are
- * {@link ReceivedChunks}   what came and is not read, and its memory
- * {@link FetchSessions}    which partition is fetched from which broker, and requests
- * {@link FetchAnswers}     what answers to them bring
- * {@link Positions}        where partitions are read, and which of that is to be looked up or committed
- * {@link LookupAnswers}    what lookups have found
- * {@link Delays}           partitions that rest after an error
- * {@link ReadFailures}     what the application is to be told
+ * {@link AssignedTopics}   the assigned partitions
+ * {@link ReceivedChunks}   unread data and its memory
+ * {@link FetchSessions}    the fetch session of each broker, and its requests
+ * {@link FetchAnswers}     fetch responses
+ * {@link Positions}        positions, and which need a lookup or a commit
+ * {@link LookupAnswers}    offset lookup responses
+ * {@link Delays}           partitions that are backing off after an error
+ * {@link ReadFailures}     errors to report to the application
  * </pre>
  *
- * <p>Not thread-safe: {@link SharedFetcher} puts a lock around it. What it costs follows the partitions with data or news;
- * only an assignment, a new routing table and the first request to a broker look at all.
+ * <p>Not thread-safe; {@link SharedFetcher} provides the lock. The work is proportional to the partitions that have
+ * data or state changes. Only a new assignment, a new routing table and the first request to a broker visit all
+ * partitions.
  */
 final class Fetcher {
     private final AssignedTopics assigned = new AssignedTopics();
@@ -54,22 +55,22 @@ final class Fetcher {
         return positions;
     }
 
-    /** What was found of partitions that {@link Positions#takeUnsettled} gave. */
+    /** Returns the handler for the lookups of partitions from {@link Positions#takeUnsettled}. */
     LookupAnswers lookups() {
         return lookups;
     }
 
-    // ---- what is assigned
+    // ---- assignment
 
-    /** By names. */
+    /** Returns the assignment, without topic ids. */
     PartitionSet assignment() {
         return assigned.set();
     }
 
     /**
-     * Adds partitions.
+     * Adds partitions to the assignment.
      *
-     * @param held whether they are not to be read before {@link AssignedPartition#HELD_UNTOLD} is taken from them
+     * @param held whether they must not be read until {@link AssignedPartition#HELD_UNTOLD} is cleared
      */
     void add(PartitionSet added, boolean held, long nowNs) {
         assigned.extend(added).forEachRange((key, from, to) -> {
@@ -84,7 +85,7 @@ final class Fetcher {
         });
     }
 
-    /** Takes partitions out; what was fetched of them is dropped. */
+    /** Removes partitions from the assignment and discards their fetched data. */
     void remove(PartitionSet removed, long nowNs) {
         for (AssignedPartition partition : assigned.reduce(removed)) {
             positions.end(partition, nowNs);
@@ -92,7 +93,7 @@ final class Fetcher {
         }
     }
 
-    /** As {@link #remove(PartitionSet, long)}, but not those that were assigned anew after they had gone. */
+    /** Like {@link #remove(PartitionSet, long)}, but skips partitions that have since been removed and reassigned. */
     void remove(List<AssignedPartition> partitions, long nowNs) {
         PartitionSet.Builder still = PartitionSet.builder();
         for (AssignedPartition partition : partitions) {
@@ -103,39 +104,38 @@ final class Fetcher {
         remove(still.build(), nowNs);
     }
 
-    /** Those of the set that are assigned. */
+    /** Returns the members of the set that are assigned. */
     List<AssignedPartition> find(PartitionSet set) {
         return assigned.find(set);
     }
 
-    /**
-     * The partition.
-     *
-     * @throws IllegalStateException when it is not assigned
-     */
+    /** @throws IllegalStateException if the partition is not assigned */
     AssignedPartition get(TopicPartition name) {
         return assigned.get(name);
     }
 
-    /** The name of an assigned topic; "" when there is none with this id. */
+    /** Returns the name of the assigned topic with this id, or the empty string. */
     String name(Uuid id) {
         AssignedTopic topic = assigned.identified(id);
         return topic == null ? "" : topic.name;
     }
 
-    /** Whether requests can name topics by ids. */
+    /** Returns whether requests can identify all topics by id. */
     boolean hasIds() {
         return assigned.haveIds();
     }
 
-    /** Whether a partition is not to be read now, for one of the reasons; it is fetched all the same. */
+    /** Sets or clears one reason why a partition must not be read. It is still fetched. */
     void hold(AssignedPartition partition, int reason, boolean held, long nowNs) {
         partition.holds = held ? partition.holds | reason : partition.holds & ~reason;
         received.offer(partition, false);
         sessions.place(partition, nowNs);
     }
 
-    /** A paused partition is neither fetched nor read; what waits of it is dropped, so that it takes no memory. */
+    /**
+     * Pauses or resumes a partition. A paused partition is neither fetched nor read, and its buffered data is discarded
+     * to free memory.
+     */
     void pause(AssignedPartition partition, boolean paused, long nowNs) {
         if (partition.paused == paused) {
             return;
@@ -153,7 +153,7 @@ final class Fetcher {
         sessions.place(partition, nowNs);
     }
 
-    /** By names. */
+    /** Returns the paused partitions, without topic ids. */
     PartitionSet paused() {
         PartitionSet.Builder builder = PartitionSet.builder();
         find(assignment()).stream()
@@ -162,9 +162,9 @@ final class Fetcher {
         return builder.build();
     }
 
-    // ---- where partitions are
+    // ---- routing
 
-    /** The map of the cluster changed. */
+    /** Applies a new routing table. */
     void onRouting(RoutingTable newer, long nowNs) {
         table = newer;
         for (AssignedTopic topic : assigned.topics()) {
@@ -175,7 +175,7 @@ final class Fetcher {
                 sessions.restart();
             }
             for (AssignedPartition partition : topic.partitions.values()) {
-                if (another) { // what was there under this name is gone, with its offsets
+                if (another) { // the topic was recreated, so the old offsets are invalid
                     partition.leaderEpoch = AssignedPartition.NO_EPOCH;
                     positions.beginByReset(partition, nowNs);
                 }
@@ -206,19 +206,19 @@ final class Fetcher {
         sessions.place(partition, nowNs);
     }
 
-    // ---- answers and time
+    // ---- responses and time
 
     /**
-     * Takes an answer.
+     * Processes a fetch response.
      *
-     * @param frame where its records lie
-     * @return whether something in it says that the routing table is old
+     * @param frame the memory that holds its records
+     * @return whether the response indicates that the routing table is stale
      */
     boolean onAnswer(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
         return answers.onAnswer(call, response, frame, nowNs);
     }
 
-    /** Time has passed: what waited for it goes on. Returns when to come again, in nanoseconds from now. */
+    /** Resumes work whose backoff has expired. Returns the nanoseconds until the next expiry. */
     long tick(long nowNs) {
         long nextNs = delays.tick(nowNs);
         return Math.max(1, Math.min(nextNs, sessions.restsNs(nowNs)));
@@ -226,19 +226,22 @@ final class Fetcher {
 
     // ---- reading
 
-    /** The oldest chunk of the partition that has waited longest, to be given back by {@link #finish}; null when there is none. */
+    /**
+     * Takes the oldest chunk of the partition that has waited longest, or returns null. The caller must return it with
+     * {@link #finish}.
+     */
     Chunk take() {
         return received.take();
     }
 
-    /** A chunk, or a record in it, cannot be read. Returns as {@link #finish}. */
+    /** Returns a chunk that contains an unreadable batch or record. The result is as for {@link #finish}. */
     boolean onUnreadable(Chunk chunk, UnreadableRecordException reason, long nowNs) {
         boolean wanted = finish(chunk, reason.offset(), chunk.partition.positionEpoch, true, false, nowNs);
         stop(chunk, reason, nowNs);
         return wanted;
     }
 
-    /** Nothing more of a chunk's partition until somebody seeks, unless somebody did already. */
+    /** Stops the chunk's partition until the application seeks, unless it has already done so. */
     void stop(Chunk chunk, RuntimeException reason, long nowNs) {
         AssignedPartition partition = chunk.partition;
         if (chunk.current()) {
@@ -248,12 +251,12 @@ final class Fetcher {
     }
 
     /**
-     * Gives a chunk back after some of it was read.
+     * Returns a chunk after some of it has been read.
      *
-     * @param nextOffset behind what was read
-     * @param done whether nothing is left in it
-     * @param first whether what is left is read before other partitions
-     * @return whether what was read is what was wanted: if not, it is not to be given to the application
+     * @param nextOffset the offset after the last record read
+     * @param done whether the chunk is exhausted
+     * @param first whether the remainder is read before other partitions
+     * @return whether the records that were read are still valid; if not, they must not be delivered
      */
     boolean finish(Chunk chunk, long nextOffset, int leaderEpoch, boolean done, boolean first, long nowNs) {
         boolean wanted = chunk.current();
@@ -265,7 +268,7 @@ final class Fetcher {
         return wanted;
     }
 
-    /** Gives a chunk back that could not be read to its end, for no fault of its own: what is left is fetched again. */
+    /** Returns a chunk whose reading failed for an unrelated reason. The remainder is fetched again. */
     void readAgain(Chunk chunk, long nextOffset, long nowNs) {
         AssignedPartition partition = chunk.partition;
         if (finish(chunk, nextOffset, partition.positionEpoch, true, false, nowNs)) {
@@ -276,7 +279,7 @@ final class Fetcher {
 
     // ---- failures
 
-    /** A topic cannot be used, for a reason that is told once. Returns whether it is assigned. */
+    /** Queues an error for a topic that cannot be used, to be reported once. Returns whether the topic is assigned. */
     boolean onUnusableTopic(String name, RuntimeException reason) {
         AssignedTopic topic = assigned.named(name);
         if (topic != null) {
@@ -295,9 +298,9 @@ final class Fetcher {
         return failures.take();
     }
 
-    // ---- figures
+    // ---- statistics
 
-    /** Partitions that were looked at to make requests and to take answers, since the beginning. */
+    /** Returns the total number of partitions visited to build requests and process responses. */
     long touched() {
         return sessions.named() + answers.touched();
     }
@@ -312,7 +315,7 @@ final class Fetcher {
         return received.bufferedBytes();
     }
 
-    /** Gives all memory back but that of chunks that are taken. */
+    /** Releases all memory, except for chunks that are being read. */
     void close(long nowNs) {
         remove(assignment(), nowNs);
     }

@@ -1,12 +1,15 @@
 package io.braid.client.consumer;
 
-/** Memory that a broker's answer came in, held until all its chunks are read. Owned as the {@link Fetcher} is. */
+/**
+ * The memory of one fetch response, retained until all its chunks have been read. Guarded by the {@link Fetcher}'s
+ * lock.
+ */
 final class Frame {
     private final Runnable release;
     private final int bytes;
     private int holders;
 
-    /** @param release gives the memory back; called once */
+    /** @param release frees the memory; called once */
     Frame(int bytes, Runnable release) {
         this.bytes = bytes;
         this.release = release;
@@ -20,7 +23,7 @@ final class Frame {
         holders++;
     }
 
-    /** Returns whether this was the last holder: the memory is given back then. */
+    /** Releases one reference. If it was the last, frees the memory and returns true. */
     boolean release() {
         if (--holders == 0) {
             release.run();

@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How records are handed to a {@link RecordHandler}. Immutable.
+ * Controls how records are delivered to a {@link RecordHandler}. Immutable.
  *
- * @param parallelism threads, 1 to 1,024
- * @param commit who commits
- * @param retryBackoff the pause before a record that failed is given again; it doubles up to {@code retryBackoffMax}
- * @param retryBackoffMax the longest such pause
+ * @param parallelism the number of handler threads, from 1 to 1,024
+ * @param commit whether the consumer or the application commits offsets
+ * @param retryBackoff the initial delay before a failed record is redelivered; it doubles with each failure
+ * @param retryBackoffMax the maximum delay before a redelivery
  */
 public record HandlerOptions(int parallelism, Commit commit, Duration retryBackoff, Duration retryBackoffMax) {
-    /** Who commits what was handled. */
+    /** How the offsets of handled records are committed. */
     public enum Commit {
-        /** The consumer: by interval, and when partitions go to others or the consumer is closed. */
+        /** The consumer commits periodically, when partitions are revoked, and when it is closed. */
         AUTO,
-        /** The application. */
+        /** The application commits. */
         MANUAL
     }
 
@@ -26,12 +26,11 @@ public record HandlerOptions(int parallelism, Commit commit, Duration retryBacko
             throw new IllegalArgumentException("parallelism must be 1 to 1024: " + parallelism);
         }
         if (retryBackoff.isNegative() || retryBackoff.isZero() || retryBackoffMax.compareTo(retryBackoff) < 0) {
-            throw new IllegalArgumentException("retryBackoff must be above 0 and at most retryBackoffMax: "
-                    + retryBackoff + ", " + retryBackoffMax);
+            throw new IllegalArgumentException("retryBackoff must be positive and at most retryBackoffMax: " + retryBackoff + ", " + retryBackoffMax);
         }
     }
 
-    /** As many threads as there are processors, automatic commits, pauses of 100 ms to 10 s. */
+    /** Returns the defaults: one thread per processor, automatic commits, and a backoff from 100 ms to 10 s. */
     public static HandlerOptions defaults() {
         return new HandlerOptions(
                 Runtime.getRuntime().availableProcessors(),

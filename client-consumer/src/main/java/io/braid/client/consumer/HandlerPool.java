@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that hand records to a {@link RecordHandler}. A partition is in the hands of one thread at a time, for a turn: until
- * its chunk is read, or some time is over, so that a thread goes from partition to partition. Thread-safe.
+ * The threads that deliver records to a {@link RecordHandler}. Only one thread processes a partition at a time. It
+ * moves on to another partition when the chunk is exhausted or its time slice ends. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // of timers
+@SuppressWarnings("FutureReturnValueIgnored") // timer futures
 final class HandlerPool<K, V> {
     private static final Logger log = LoggerFactory.getLogger(HandlerPool.class);
     private static final long TURN_NS = 50_000_000;
@@ -40,7 +40,7 @@ final class HandlerPool<K, V> {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
 
-    /** How a record went. */
+    /** The result of delivering a record. */
     private enum Outcome {
         HANDLED,
         AGAIN,
@@ -48,9 +48,9 @@ final class HandlerPool<K, V> {
     }
 
     /**
-     * What the pool shares with its consumer.
+     * The components that the pool shares with its consumer.
      *
-     * @param failures gives each failure that nobody was told of once, then null
+     * @param failures returns each unreported failure once, then null
      */
     record Surroundings(
             SharedFetcher shared,
@@ -115,11 +115,11 @@ final class HandlerPool<K, V> {
                     shared.await(seen, LOOK_AGAIN_NS);
                 }
             } catch (InterruptedException e) {
-                log.trace("interrupted", e); // by the end of the pool, or by a handler that was not its thread's owner
-            } catch (RuntimeException e) { // of a rebalance listener, or of the handler's own reporting
+                log.trace("interrupted", e); // by the pool's shutdown, or by a handler that interrupted its own thread
+            } catch (RuntimeException e) { // from a rebalance listener or the handler's error callbacks
                 log.error("a callback failed", e);
-            } catch (Error e) { // the other partitions are to be read on
-                log.error("a handler's thread met an error", e);
+            } catch (Error e) { // keep processing the other partitions
+                log.error("unexpected error in handler thread", e);
                 LockSupport.parkNanos(LOOK_AGAIN_NS);
             }
         }
@@ -128,14 +128,14 @@ final class HandlerPool<K, V> {
     private void tellFailures() {
         RuntimeException failure = failures.get();
         if (failure != null) {
-            log.error("reading stopped or is delayed cause={}", failure.toString());
+            log.error("consumption stopped or delayed cause={}", failure.toString());
             handler.onError(failure);
         }
     }
 
-    // ---- one turn
+    // ---- one time slice
 
-    @SuppressWarnings("unchecked") // what failed came from this pool
+    @SuppressWarnings("unchecked") // the failed record was created by this pool
     private void turn(Chunk chunk) {
         long endNs = System.nanoTime() + TURN_NS;
         long next = AssignedPartition.NO_OFFSET;
@@ -168,7 +168,7 @@ final class HandlerPool<K, V> {
             shared.unreadable(chunk, e);
             wake.run();
         } finally {
-            if (!givenBack) { // an Error
+            if (!givenBack) { // an Error was thrown
                 shared.readAgain(chunk, next);
                 wake.run();
             }
@@ -194,8 +194,8 @@ final class HandlerPool<K, V> {
             }
         } catch (Exception e) {
             return onFailure(record, chunk, e);
-        } catch (AssertionError | LinkageError | StackOverflowError e) { // of this record, not of the machine
-            return onFailure(record, chunk, new ExecutionException("the handler ended with an error", e));
+        } catch (AssertionError | LinkageError | StackOverflowError e) { // specific to this record, not a JVM failure
+            return onFailure(record, chunk, new ExecutionException("the handler threw an error", e));
         }
         chunk.failed = null;
         chunk.attempts = 0;
@@ -238,7 +238,7 @@ final class HandlerPool<K, V> {
                     "the handler stopped partition " + partition.name + " at offset " + record.offset());
             shared.change(fetcher -> fetcher.stop(chunk, reason, System.nanoTime()));
             shared.signal();
-            wake.run(); // memory came free
+            wake.run(); // memory was freed
             return;
         }
         shared.change(fetcher -> fetcher.hold(partition, AssignedPartition.HELD_BY_RETRY, true, System.nanoTime()));
@@ -259,7 +259,10 @@ final class HandlerPool<K, V> {
         }
     }
 
-    /** Ends after the records in hand, which are interrupted when that takes longer. Returns whether it did not. */
+    /**
+     * Stops the threads after their current records, and interrupts them if that exceeds the limit. Returns whether
+     * they stopped in time.
+     */
     boolean stop(long limitNs) throws InterruptedException {
         stopping = true;
         shared.signal();

@@ -7,7 +7,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks interceptors in turn; one that fails is passed over. Thread-safe as they are. */
+/** Invokes the interceptors in order, skipping any that throw. Thread-safe if the interceptors are. */
 final class Interceptors<K, V> {
     private static final Logger log = LoggerFactory.getLogger(Interceptors.class);
 

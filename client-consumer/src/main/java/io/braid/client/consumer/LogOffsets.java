@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
-/** Answers the application's questions about where logs begin and end, and what is where in them. Waits as {@link Waits} does. */
+/** Looks up start offsets, end offsets and offsets by timestamp for the application. Blocks like {@link Waits}. */
 final class LogOffsets {
     private final ConsumerParts parts;
     private final Waits waits;
@@ -31,7 +31,7 @@ final class LogOffsets {
     Map<TopicPartition, OffsetAndTimestamp> atTimes(Map<TopicPartition, Long> timestampsMs) {
         timestampsMs.forEach((partition, timestamp) -> {
             if (timestamp < 0) {
-                throw new IllegalArgumentException("timestamp " + timestamp + " of " + partition);
+                throw new IllegalArgumentException("the timestamp must not be negative: " + timestamp + " for " + partition);
             }
         });
         Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>();

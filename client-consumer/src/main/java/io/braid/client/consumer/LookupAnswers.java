@@ -7,9 +7,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * What lookups of positions have found. Each takes the partition, and the number of its lookup, {@link
- * AssignedPartition#lookups} when it was taken by {@link Positions#takeUnsettled}; what is not waited for any more is passed
- * over. Owned as the {@link Fetcher} is.
+ * Applies the results of offset lookups. Each method takes the partition and the value of
+ * {@link AssignedPartition#lookups} when {@link Positions#takeUnsettled} returned it, and ignores obsolete results.
+ * Guarded by the {@link Fetcher}'s lock.
  */
 final class LookupAnswers {
     private final FetchSettings settings;
@@ -42,7 +42,7 @@ final class LookupAnswers {
         return awaits(partition, lookup) && partition.stage == stage;
     }
 
-    /** @param offset negative when nothing was committed */
+    /** @param offset negative if there is no committed offset */
     void onCommitted(AssignedPartition partition, int lookup, long offset, int leaderEpoch, long nowNs) {
         if (!awaits(partition, lookup, Stage.NEEDS_COMMITTED)) {
             return;
@@ -61,7 +61,7 @@ final class LookupAnswers {
             return;
         }
         partition.asked = false;
-        if (offset < 0) { // no record is as young as that: with the next one
+        if (offset < 0) { // no record is that recent, so start at the end
             partition.reset = OffsetReset.latest();
             positions.unsettle(partition);
             return;
@@ -72,9 +72,9 @@ final class LookupAnswers {
     }
 
     /**
-     * Where the leader's log of an epoch ends.
+     * Validates a position against the leader's end offset for its epoch.
      *
-     * @param endOffset negative when the leader does not know the epoch
+     * @param endOffset negative if the leader does not know the epoch
      */
     void onEpochEnd(AssignedPartition partition, int lookup, int endEpoch, long endOffset, long nowNs) {
         if (!awaits(partition, lookup, Stage.NEEDS_VALIDATION)) {
@@ -86,8 +86,8 @@ final class LookupAnswers {
             partition.stage = Stage.READY;
             received.offer(partition, false);
         } else if (partition.position < partition.fetchOffset) {
-            // What was fetched ahead was cut off, or the answer is from before it: back to what was read, and ask of
-            // that.
+            // The prefetched data was truncated, or the response predates it. Rewind to the consumed position and
+            // validate that.
             positions.move(partition, partition.position, partition.positionEpoch);
         } else {
             onTruncated(partition, endOffset, endEpoch, nowNs);
@@ -99,7 +99,7 @@ final class LookupAnswers {
         if (settings.reset().kind() == OffsetReset.Kind.NONE) {
             Map<TopicPartition, Long> at = Map.of(partition.name, partition.position);
             positions.fail(
-                    partition, new OffsetOutOfRangeException("the log was truncated below what was read", at), nowNs);
+                    partition, new OffsetOutOfRangeException("the log was truncated below the consumed position", at), nowNs);
         } else if (endOffset < 0) {
             positions.beginByReset(partition, nowNs);
         } else {
@@ -107,7 +107,10 @@ final class LookupAnswers {
         }
     }
 
-    /** A lookup failed: again later, or never if that would not help. Returns whether the routing table may be old. */
+    /**
+     * Schedules a retry of a failed lookup, and reports the error if it is not retriable. Returns whether the routing
+     * table may be stale.
+     */
     boolean onLookupFailed(AssignedPartition partition, int lookup, RuntimeException reason, long nowNs) {
         if (!awaits(partition, lookup)) {
             return false;
@@ -121,7 +124,7 @@ final class LookupAnswers {
         return passes;
     }
 
-    /** The leader is not reachable now: again soon. */
+    /** Schedules a retry of a lookup whose leader is unreachable. */
     void onUnreachable(AssignedPartition partition, int lookup, long nowNs) {
         if (awaits(partition, lookup)) {
             positions.unsettle(partition);

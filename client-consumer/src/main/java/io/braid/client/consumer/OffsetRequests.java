@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListOffsets and OffsetForLeaderEpoch to one broker. Stateless; on the event loop. */
+/** Sends ListOffsets and OffsetForLeaderEpoch requests to one broker. Stateless; called on the event loop. */
 final class OffsetRequests {
     static final long LATEST = -1;
     static final long EARLIEST = -2;
@@ -37,20 +37,20 @@ final class OffsetRequests {
     private OffsetRequests() {}
 
     /**
-     * A question of one partition.
+     * The query for one partition.
      *
-     * @param leaderEpoch of the leader that is asked, -1 when it is not known
-     * @param what a timestamp, {@link #LATEST}, {@link #EARLIEST}, or the epoch whose end is asked for
+     * @param leaderEpoch the current leader epoch, or -1 if unknown
+     * @param what a timestamp, {@link #LATEST}, {@link #EARLIEST}, or the epoch whose end offset is requested
      */
     record Question(int leaderEpoch, long what) {}
 
     /**
-     * An answer for one partition.
+     * The result for one partition.
      *
-     * @param offset negative when there is none
-     * @param timestampMs of the record at the offset, or -1
-     * @param leaderEpoch of the record at the offset, or -1
-     * @param failure null when it was answered
+     * @param offset negative if there is none
+     * @param timestampMs the timestamp of the record at the offset, or -1
+     * @param leaderEpoch the epoch of the record at the offset, or -1
+     * @param failure null on success
      */
     record Answer(long offset, long timestampMs, int leaderEpoch, RuntimeException failure) {
         static Answer failed(RuntimeException failure) {
@@ -58,7 +58,7 @@ final class OffsetRequests {
         }
     }
 
-    /** Completes normally with an answer for each question. */
+    /** Looks up offsets. The future always completes normally, with a result for each query. */
     static CompletableFuture<Map<TopicPartition, Answer>> offsets(
             BrokerLink link, Map<TopicPartition, Question> questions, IsolationLevel isolation, Duration timeout) {
         ListOffsetsRequestData request =
@@ -84,7 +84,10 @@ final class OffsetRequests {
         });
     }
 
-    /** Where epochs end. A broker that does not say it to consumers (before Kafka 2.3) says that nothing is cut off. */
+    /**
+     * Looks up the end offsets of epochs. If the broker does not support this for consumers (before Kafka 2.3), the
+     * result indicates no truncation.
+     */
     static CompletableFuture<Map<TopicPartition, Answer>> epochEnds(
             BrokerLink link, Map<TopicPartition, Question> questions, Duration timeout) {
         if (!link.versions().speaks(ApiKeys.OFFSET_FOR_LEADER_EPOCH.id)
@@ -145,7 +148,7 @@ final class OffsetRequests {
         return sent.handle((response, thrown) -> {
             Map<TopicPartition, Answer> answers = new HashMap<>(thrown == null ? reading.read(response) : Map.of());
             RuntimeException failure = thrown == null
-                    ? new ApiException("the broker's answer leaves a partition out")
+                    ? new ApiException("the broker's response omits a partition")
                     : failure(Failures.cause(thrown));
             questions.keySet().forEach(at -> answers.putIfAbsent(at, Answer.failed(failure)));
             answers.keySet().retainAll(questions.keySet());

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Where to begin in a partition without a committed offset, or when the position is not (any more) in its log. Immutable.
+ * The policy for where to start in a partition that has no committed offset, or whose position is out of range.
+ * Immutable.
  *
- * @param age with {@link Kind#BY_DURATION}, how far back; else zero
+ * @param age how far back to start with {@link Kind#BY_DURATION}; otherwise zero
  */
 public record OffsetReset(Kind kind, Duration age) {
-    /** The ways. */
+    /** The available policies. */
     public enum Kind {
         EARLIEST,
         LATEST,
@@ -24,22 +25,25 @@ public record OffsetReset(Kind kind, Duration age) {
         }
     }
 
-    /** With the oldest record. */
+    /** Starts at the earliest available record. */
     public static OffsetReset earliest() {
         return new OffsetReset(Kind.EARLIEST, Duration.ZERO);
     }
 
-    /** With the next record that is written. */
+    /** Starts at the end of the log, with the next record that is written. */
     public static OffsetReset latest() {
         return new OffsetReset(Kind.LATEST, Duration.ZERO);
     }
 
-    /** Nowhere: polls fail until the application seeks. */
+    /** Does not reset the position. Polls fail until the application seeks. */
     public static OffsetReset none() {
         return new OffsetReset(Kind.NONE, Duration.ZERO);
     }
 
-    /** With the first record that is not older than this; with the next one when there is none (KIP-1106). */
+    /**
+     * Starts at the first record that is no older than {@code age}, or at the end of the log if there is none
+     * (KIP-1106).
+     */
     public static OffsetReset byDuration(Duration age) {
         return new OffsetReset(Kind.BY_DURATION, age);
     }

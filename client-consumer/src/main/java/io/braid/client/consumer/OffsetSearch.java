@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One question of the application about offsets: asked of the leaders, and again of those who could not answer, until all is
- * known or the time is over. Owned by the event loop.
+ * One offset query from the application. Queries the partition leaders, and retries failed partitions until all results
+ * are known or the deadline passes. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class OffsetSearch {
     private static final Logger log = LoggerFactory.getLogger(OffsetSearch.class);
 
@@ -36,7 +36,7 @@ final class OffsetSearch {
     private final IsolationLevel isolation;
     private final long deadlineNs;
     private final Backoff backoff;
-    private final Map<TopicPartition, Long> left; // timestamps, or what stands for ends
+    private final Map<TopicPartition, Long> left; // timestamps, or EARLIEST or LATEST
     private final Map<TopicPartition, Answer> found = new HashMap<>();
     private final CompletableFuture<Map<TopicPartition, Answer>> result = new CompletableFuture<>();
     private RuntimeException last = new TimeoutException("no leader is known");
@@ -51,7 +51,7 @@ final class OffsetSearch {
                 cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), new Random()::nextDouble);
     }
 
-    /** Any thread. Fails with a TimeoutException, or with what a broker says and waiting does not mend. */
+    /** Starts a search from any thread. The future fails with a TimeoutException or a non-retriable broker error. */
     static CompletableFuture<Map<TopicPartition, Answer>> begin(
             ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> questions, long limitNs) {
         OffsetSearch search = new OffsetSearch(cluster, isolation, questions, System.nanoTime() + limitNs);
@@ -78,7 +78,7 @@ final class OffsetSearch {
     }
 
     private void timeOut() {
-        result.completeExceptionally(new TimeoutException("offsets not known in time: " + left.keySet(), last));
+        result.completeExceptionally(new TimeoutException("timed out looking up the offsets of " + left.keySet(), last));
     }
 
     private void ask() {

@@ -14,11 +14,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Partitions of topics, as ranges of their numbers: a million neighbours take the 8 bytes of one range, and a set takes 8
- * bytes for each gap in it. Immutable.
+ * An immutable set of partitions, stored as ranges of partition numbers. Each range takes 8 bytes, even if it covers a
+ * million partitions.
  *
- * <p>A topic is its name and its id, which is {@link Uuid#ZERO_UUID} where it is not known. Topics of one name with different
- * ids are different ones: a topic that was deleted and made again is not what it was.
+ * <p>A topic is identified by its name and its id, which is {@link Uuid#ZERO_UUID} if unknown. Topics with the same
+ * name but different ids are distinct, so a recreated topic differs from the deleted one.
  */
 public final class PartitionSet {
     public static final PartitionSet EMPTY = new PartitionSet(new TreeMap<>());
@@ -26,10 +26,10 @@ public final class PartitionSet {
     private static final Uuid LEAST_ID = new Uuid(Long.MIN_VALUE, Long.MIN_VALUE);
 
     private final NavigableMap<Topic, int[]>
-            ranges; // from, to (not in it), from, to ...: ascending, none empty, none touching
+            ranges; // pairs of from and to (exclusive); ascending, non-empty and non-adjacent
     private final int size;
 
-    /** A topic of the set. */
+    /** Identifies a topic in the set. */
     public record Topic(String name, Uuid id) implements Comparable<Topic> {
         public Topic {
             Objects.requireNonNull(name, "name");
@@ -43,13 +43,13 @@ public final class PartitionSet {
         }
     }
 
-    /** Sees neighbouring partitions. */
+    /** Visits ranges of consecutive partitions. */
     @FunctionalInterface
     public interface RangeVisitor {
         /**
-         * One range.
+         * Visits one range.
          *
-         * @param to the first partition behind it
+         * @param to the end of the range, exclusive
          */
         void visit(Topic topic, int from, int to);
     }
@@ -63,12 +63,12 @@ public final class PartitionSet {
         this.size = Math.toIntExact(count);
     }
 
-    /** A set by names only. */
+    /** Returns a set of the given partitions, without topic ids. */
     public static PartitionSet of(TopicPartition... partitions) {
         return of(Arrays.asList(partitions));
     }
 
-    /** A set by names only. */
+    /** Returns a set of the given partitions, without topic ids. */
     public static PartitionSet of(Collection<TopicPartition> partitions) {
         Builder builder = builder();
         for (TopicPartition partition : partitions) {
@@ -78,9 +78,9 @@ public final class PartitionSet {
     }
 
     /**
-     * Neighbouring partitions of one topic.
+     * Returns a set of consecutive partitions of one topic.
      *
-     * @param to the first partition behind the range
+     * @param to the end of the range, exclusive
      */
     public static PartitionSet range(String topic, Uuid id, int from, int to) {
         return builder().add(topic, id, from, to).build();
@@ -90,7 +90,7 @@ public final class PartitionSet {
         return new Builder();
     }
 
-    // ---- what is in it
+    // ---- queries
 
     public int size() {
         return size;
@@ -100,19 +100,19 @@ public final class PartitionSet {
         return size == 0;
     }
 
-    /** The topics that have partitions here, in the order of their names. */
+    /** Returns the topics that have partitions in this set, sorted by name. */
     public Set<Topic> topics() {
         return Collections.unmodifiableSet(ranges.keySet());
     }
 
-    /** The names of those topics. */
+    /** Returns the names of the topics in this set. */
     public Set<String> topicNames() {
         Set<String> names = new LinkedHashSet<>();
         ranges.keySet().forEach(topic -> names.add(topic.name()));
         return names;
     }
 
-    /** Partitions of a topic in ascending order; none for one that is not in the set. */
+    /** Returns a topic's partitions in ascending order. The stream is empty if the topic is not in this set. */
     public IntStream partitions(Topic topic) {
         int[] bounds = ranges.getOrDefault(topic, Ranges.NONE);
         return IntStream.range(0, bounds.length / 2).flatMap(i -> IntStream.range(bounds[2 * i], bounds[2 * i + 1]));
@@ -122,14 +122,14 @@ public final class PartitionSet {
         return Ranges.contains(ranges.getOrDefault(topic, Ranges.NONE), partition);
     }
 
-    /** Whether a topic of this name, whatever its id, has the partition here. */
+    /** Returns whether this set contains the partition of a topic with this name, regardless of the topic id. */
     public boolean contains(String topic, int partition) {
         return ranges.tailMap(new Topic(topic, LEAST_ID), true).entrySet().stream()
                 .takeWhile(entry -> entry.getKey().name().equals(topic))
                 .anyMatch(entry -> Ranges.contains(entry.getValue(), partition));
     }
 
-    /** Visits topics in their order, and the ranges of each in ascending order. */
+    /** Visits all ranges, ordered by topic and then by partition. */
     public void forEachRange(RangeVisitor visitor) {
         ranges.forEach((topic, bounds) -> {
             for (int i = 0; i < bounds.length; i += 2) {
@@ -138,7 +138,7 @@ public final class PartitionSet {
         });
     }
 
-    /** Every partition by name, in order: as large as the set is. */
+    /** Expands this set into one object per partition, in order. */
     public Set<TopicPartition> toTopicPartitions() {
         Set<TopicPartition> all = new LinkedHashSet<>();
         forEachRange((topic, from, to) -> {
@@ -149,13 +149,13 @@ public final class PartitionSet {
         return all;
     }
 
-    // ---- sets from sets
+    // ---- set operations
 
     public PartitionSet union(PartitionSet other) {
         return combine(other, Ranges.Rule.UNION);
     }
 
-    /** What is here and not there. */
+    /** Returns the partitions that are in this set but not in the other. */
     public PartitionSet minus(PartitionSet other) {
         return combine(other, Ranges.Rule.MINUS);
     }
@@ -178,7 +178,7 @@ public final class PartitionSet {
         return new PartitionSet(result);
     }
 
-    /** The same partitions by names only. */
+    /** Returns the same partitions without topic ids. */
     public PartitionSet withoutIds() {
         Builder builder = builder();
         forEachRange((topic, from, to) -> builder.add(topic.name(), Uuid.ZERO_UUID, from, to));
@@ -204,7 +204,7 @@ public final class PartitionSet {
         return hash;
     }
 
-    /** {@code orders[0-2 5] payments[0]}: a range is written with its last partition. */
+    /** Returns a string such as {@code orders[0-2 5] payments[0]}, in which ranges are inclusive. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
@@ -213,7 +213,7 @@ public final class PartitionSet {
         return text.toString();
     }
 
-    /** Collects partitions in any order; one that comes twice is in the set once. Not thread-safe. */
+    /** Builds a set from partitions in any order, ignoring duplicates. Not thread-safe. */
     public static final class Builder {
         private final TreeMap<Topic, IntRangeList> lists = new TreeMap<>();
 
@@ -224,12 +224,12 @@ public final class PartitionSet {
         /**
          * Adds a range, which may be empty.
          *
-         * @param to the first partition behind it
-         * @throws IllegalArgumentException when it begins below 0 or ends before it begins
+         * @param to the end of the range, exclusive
+         * @throws IllegalArgumentException if {@code from} is negative or greater than {@code to}
          */
         public Builder add(String topic, Uuid id, int from, int to) {
             if (from < 0 || to < from) {
-                throw new IllegalArgumentException("partitions " + from + " to " + to + " of " + topic);
+                throw new IllegalArgumentException("invalid range of partitions " + from + " to " + to + " of " + topic);
             }
             if (from < to) {
                 lists.computeIfAbsent(new Topic(topic, id), t -> new IntRangeList())
@@ -250,7 +250,7 @@ public final class PartitionSet {
         }
     }
 
-    /** Ranges in the order in which they came; neighbours that come one after the other are joined at once. */
+    /** Ranges in insertion order. A range that continues the previous one is merged with it immediately. */
     private static final class IntRangeList {
         private long[] ranges = new long[4]; // from in the upper half, to in the lower
         private int count;

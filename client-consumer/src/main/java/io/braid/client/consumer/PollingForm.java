@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * The form of a consumer that is asked for records: one thread at a time, which meanwhile does what is the application's to do.
+ * Delivers records through {@code poll}. One thread polls at a time, and it also runs the application's tasks.
  * Thread-safe.
  */
 final class PollingForm<K, V> {
     private final ConsumerParts parts;
     private final Puller<K, V> puller;
     private final Interceptors<K, V> interceptors;
-    private final AtomicReference<Thread> polling = new AtomicReference<>(); // null when no thread polls
+    private final AtomicReference<Thread> polling = new AtomicReference<>(); // null if no thread is polling
     private volatile boolean wokenUp;
     private volatile MemberIdentity polledAs = MemberIdentity.NONE;
 
@@ -23,7 +23,10 @@ final class PollingForm<K, V> {
         this.interceptors = interceptors;
     }
 
-    /** Takes the place of the thread that polls; whoever has it keeps others from polling. False when another one has it. */
+    /**
+     * Registers the current thread as the polling thread, which excludes all others. Returns false if a thread is
+     * already registered.
+     */
     boolean claim() {
         return polling.compareAndSet(null, Thread.currentThread());
     }
@@ -31,7 +34,7 @@ final class PollingForm<K, V> {
     /** See {@link Consumer#poll}. */
     ConsumerRecords<K, V> poll(long timeoutNs) {
         if (!claim()) {
-            throw new IllegalStateException("another thread polls, or poll was called within poll");
+            throw new IllegalStateException("another thread is polling, or poll was called from within poll");
         }
         try {
             return doPoll(timeoutNs);
@@ -48,7 +51,8 @@ final class PollingForm<K, V> {
         parts.alive(startNs);
         while (true) {
             long seen = parts.shared.signals();
-            // Before the records: a member that has lost their partitions by then cannot have come back.
+            // Read the identity before the records, so that it cannot come from a rejoin after their partitions were
+            // lost.
             polledAs = parts.member.map(GroupMember::identity).orElse(MemberIdentity.NONE);
             parts.rebalances.checkIdle();
             parts.tasks.run();
@@ -68,7 +72,7 @@ final class PollingForm<K, V> {
         }
     }
 
-    /** Who the consumer was in its group when the last poll took records. */
+    /** Returns the member's identity at the time the last poll collected records. */
     MemberIdentity polledAs() {
         return polledAs;
     }

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 
 /**
- * Where partitions are read and fetched, and which of that is not known or not committed. The next fetch begins at or ahead of
- * the position. A partition is unsettled while its stage needs a lookup and none is on its way; what the lookups find is for
- * {@link LookupAnswers}. Owned as the {@link Fetcher} is.
+ * Tracks the consumed and fetch positions of partitions, and which are unknown or uncommitted. The fetch position is at
+ * or ahead of the consumed position. A partition is unsettled while it needs a lookup and none is in flight;
+ * {@link LookupAnswers} applies the results. Guarded by the {@link Fetcher}'s lock.
  */
 final class Positions {
     private final FetchSettings settings;
@@ -21,7 +21,7 @@ final class Positions {
     private final ReadFailures failures;
     private final Set<AssignedPartition> unsettled = new LinkedHashSet<>();
     private final Set<AssignedPartition> uncommitted = new LinkedHashSet<>();
-    private boolean lost; // partitions went that were in there
+    private boolean lost; // a partition with an uncommitted position was removed
 
     Positions(
             FetchSettings settings,
@@ -36,9 +36,9 @@ final class Positions {
         this.failures = failures;
     }
 
-    // ---- coming and going
+    // ---- assignment
 
-    /** A partition was assigned. */
+    /** Initializes a newly assigned partition. */
     void begin(AssignedPartition partition, long nowNs) {
         if (settings.fromCommitted()) {
             unsettle(partition);
@@ -47,17 +47,17 @@ final class Positions {
         }
     }
 
-    /** A partition is not assigned any more: nothing of it is read or found out. */
+    /** Stops all reads and lookups for a partition that is no longer assigned. */
     void end(AssignedPartition partition, long nowNs) {
         drop(partition);
-        partition.stage = Stage.FAILED; // whoever still has it in hand
+        partition.stage = Stage.FAILED; // for any thread that still references it
         partition.paused = true;
         unsettled.remove(partition);
         lost |= uncommitted.remove(partition);
         sessions.place(partition, nowNs);
     }
 
-    /** Nothing more of the partition until somebody seeks; what was fetched before may still be read. */
+    /** Stops fetching the partition until the application seeks. Previously fetched records can still be read. */
     void fail(AssignedPartition partition, RuntimeException reason, long nowNs) {
         partition.stage = Stage.FAILED;
         partition.asked = false;
@@ -66,16 +66,16 @@ final class Positions {
         sessions.place(partition, nowNs);
     }
 
-    // ---- moves
+    // ---- repositioning
 
-    /** Moves the position; what was fetched, and a failure, are forgotten. */
+    /** Sets the position, discarding fetched data and any failure. */
     void seek(AssignedPartition partition, long offset, int leaderEpoch, long nowNs) {
         uncommitted.add(partition);
         move(partition, offset, leaderEpoch);
         sessions.place(partition, nowNs);
     }
 
-    /** The position is to be found by a lookup. */
+    /** Schedules a lookup of the position according to a reset policy. */
     void beginAt(AssignedPartition partition, OffsetReset reset, long nowNs) {
         leave(partition);
         if (reset.kind() == OffsetReset.Kind.NONE) {
@@ -88,12 +88,12 @@ final class Positions {
         sessions.place(partition, nowNs);
     }
 
-    /** The same, as the settings say for a partition without a position. */
+    /** Schedules a lookup of the position according to the configured reset policy. */
     void beginByReset(AssignedPartition partition, long nowNs) {
         beginAt(partition, settings.reset(), nowNs);
     }
 
-    /** Goes on as if the partition had just come: where the group has committed, or by the reset. */
+    /** Restarts the partition as if newly assigned: at its committed offset, or according to the reset policy. */
     void beginAnew(AssignedPartition partition, long nowNs) {
         leave(partition);
         partition.stage = Stage.NEEDS_COMMITTED;
@@ -102,7 +102,7 @@ final class Positions {
         sessions.place(partition, nowNs);
     }
 
-    /** The partition has no position until one is found. */
+    /** Clears the partition's position. */
     private void leave(AssignedPartition partition) {
         drop(partition);
         partition.position = AssignedPartition.NO_OFFSET;
@@ -111,13 +111,19 @@ final class Positions {
         partition.fetchEpoch = AssignedPartition.NO_EPOCH;
     }
 
-    /** Forgets what was fetched, and a failure, and goes on at an offset; the partition is to be placed. */
+    /**
+     * Sets the position, discarding fetched data and any failure. The caller must then call
+     * {@link FetchSessions#place}.
+     */
     void move(AssignedPartition partition, long offset, int leaderEpoch) {
         drop(partition);
         set(partition, offset, leaderEpoch);
     }
 
-    /** Gives a partition its position, to be validated if it has an epoch; the partition is to be placed. */
+    /**
+     * Sets the position and schedules validation if it has an epoch. The caller must then call
+     * {@link FetchSessions#place}.
+     */
     void set(AssignedPartition partition, long offset, int leaderEpoch) {
         partition.position = offset;
         partition.positionEpoch = leaderEpoch;
@@ -127,7 +133,7 @@ final class Positions {
         validate(partition);
     }
 
-    /** Whoever leads now is asked whether what was fetched is in its log, unless its epoch is not known: then it counts as valid. */
+    /** Schedules a truncation check with the current leader. A position without an epoch is assumed to be valid. */
     void validate(AssignedPartition partition) {
         if (partition.stage != Stage.READY && partition.stage != Stage.NEEDS_VALIDATION) {
             return;
@@ -142,20 +148,20 @@ final class Positions {
         }
     }
 
-    /** As {@link #set}, with a position that the leader has just told: there is nothing to validate. */
+    /** Like {@link #set}, but skips validation because the position came from the leader. */
     void setValid(AssignedPartition partition, long offset, int leaderEpoch) {
         set(partition, offset, AssignedPartition.NO_EPOCH);
         partition.positionEpoch = leaderEpoch;
         partition.fetchEpoch = leaderEpoch;
     }
 
-    /** As {@link #move}, likewise. */
+    /** Like {@link #move}, but skips validation because the position came from the leader. */
     void moveToValid(AssignedPartition partition, long offset, int leaderEpoch) {
         drop(partition);
         setValid(partition, offset, leaderEpoch);
     }
 
-    /** What was read counts as read up to here. */
+    /** Advances the consumed position. */
     void advance(AssignedPartition partition, long nextOffset, int leaderEpoch) {
         if (nextOffset > partition.position) {
             partition.position = nextOffset;
@@ -164,7 +170,10 @@ final class Positions {
         }
     }
 
-    /** Drops what was fetched and not taken, to fetch it again from here; the partition is to be placed. */
+    /**
+     * Discards buffered chunks and refetches from the given offset. The caller must then call
+     * {@link FetchSessions#place}.
+     */
     void fetchAgain(AssignedPartition partition, long offset, int leaderEpoch) {
         dropChunks(partition);
         partition.fetchOffset = offset;
@@ -190,13 +199,16 @@ final class Positions {
 
     // ---- lookups
 
-    /** The partition's stage needs a lookup; one that is on its way is not awaited any more. */
+    /** Schedules a lookup for the partition's stage, superseding any that is in flight. */
     void unsettle(AssignedPartition partition) {
         partition.asked = false;
         unsettled.add(partition);
     }
 
-    /** Takes the partitions whose lookup of this kind can be made now; each is given back by {@link LookupAnswers}. */
+    /**
+     * Returns the partitions in this stage that can be looked up now. Each must be completed through
+     * {@link LookupAnswers}.
+     */
     List<AssignedPartition> takeUnsettled(Stage stage) {
         List<AssignedPartition> taken = new ArrayList<>();
         for (AssignedPartition partition : unsettled) {
@@ -211,14 +223,17 @@ final class Positions {
         return taken;
     }
 
-    /** Whether there are partitions whose lookups wait for a leader. */
+    /** Returns whether any partition is waiting for its lookup to be sent. */
     boolean unsettled() {
         return !unsettled.isEmpty();
     }
 
     // ---- commits
 
-    /** Takes the partitions whose position has moved since they were last taken; of all, or of some. */
+    /**
+     * Returns the partitions whose position has changed since they were last returned. A null argument selects all
+     * partitions.
+     */
     List<AssignedPartition> takeUncommitted(Collection<AssignedPartition> among) {
         List<AssignedPartition> taken = new ArrayList<>();
         for (AssignedPartition partition : among == null ? List.copyOf(uncommitted) : among) {
@@ -229,14 +244,14 @@ final class Positions {
         return taken;
     }
 
-    /** Whether, since the last call, partitions went whose position had moved and was not taken. */
+    /** Returns whether a partition with an uncommitted position was removed since the last call. */
     boolean takeLost() {
         boolean taken = lost;
         lost = false;
         return taken;
     }
 
-    /** A commit of these failed: they are to be taken again. */
+    /** Marks partitions as uncommitted again after a failed commit. */
     void uncommit(Collection<AssignedPartition> partitions) {
         for (AssignedPartition partition : partitions) {
             if (assigned.contains(partition)) {
@@ -247,13 +262,13 @@ final class Positions {
 
     // ---- lag
 
-    /** What the application has not read, in records; -1 when it is not known. */
+    /** Returns the partition's lag in records, or -1 if it is unknown. */
     long lag(AssignedPartition partition) {
         long end = settings.readCommitted() ? partition.lastStableOffset : partition.highWatermark;
         return end < 0 || partition.position < 0 ? -1 : Math.max(0, end - partition.position);
     }
 
-    /** Of the partition that is furthest behind; 0 when that is not known of any. */
+    /** Returns the maximum lag of any assigned partition. */
     long maxLag() {
         return assigned.find(assigned.set()).stream().mapToLong(this::lag).max().orElse(0);
     }

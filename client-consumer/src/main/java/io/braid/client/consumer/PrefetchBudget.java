@@ -1,11 +1,11 @@
 package io.braid.client.consumer;
 
 /**
- * Shares the memory for fetched records: half of it for what was received, half for answers on their way. Owned as the {@link
- * Fetcher} is.
+ * Divides the prefetch memory evenly between received data and in-flight responses. Guarded by the {@link Fetcher}'s
+ * lock.
  */
 final class PrefetchBudget {
-    /** An answer is never limited to less, whatever the number of brokers. */
+    /** The smallest share for one response, regardless of the number of brokers. */
     static final int MIN_ANSWER_BYTES = 64 << 10;
 
     private static final int PARTITIONS_AHEAD = 8;
@@ -31,18 +31,21 @@ final class PrefetchBudget {
         return retained;
     }
 
-    /** Whether more may be asked for. */
+    /** Returns whether there is room for another fetch. */
     boolean open() {
         return retained < bytes / 2;
     }
 
-    /** How large the answer of one of so many brokers may be. */
+    /** Returns the size limit for one response when fetching from the given number of brokers. */
     int answerBytes(int brokers) {
         long share = bytes / 2 / Math.max(1, brokers);
         return (int) Math.min(fetchMaxBytes, Math.max(share, Math.min(fetchMaxBytes, MIN_ANSWER_BYTES)));
     }
 
-    /** A partition with so much unread is not fetched: what is slow must not take what others need. */
+    /**
+     * Returns the amount of unread data at which a partition is no longer fetched, so that a slow partition cannot
+     * starve the others.
+     */
     long partitionBytes() {
         return Math.max(1, bytes / PARTITIONS_AHEAD);
     }

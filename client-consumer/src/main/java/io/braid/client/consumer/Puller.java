@@ -3,7 +3,7 @@ package io.braid.client.consumer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what was fetched, a poll's worth at a time. Owned by the thread that polls. */
+/** Decodes fetched records for one poll at a time. Owned by the polling thread. */
 final class Puller<K, V> {
     private final SharedFetcher shared;
     private final ConsumerConfig config;
@@ -11,7 +11,7 @@ final class Puller<K, V> {
     private final Deserializer<V> values;
     private final Runnable wake;
 
-    /** @param wake lets the fetch loop look again */
+    /** @param wake wakes the fetch loop */
     Puller(SharedFetcher shared, ConsumerConfig config, Deserializer<K> keys, Deserializer<V> values, Runnable wake) {
         this.shared = shared;
         this.config = config;
@@ -20,7 +20,7 @@ final class Puller<K, V> {
         this.wake = wake;
     }
 
-    /** What there is, without waiting: at most {@code maxPollRecords}. */
+    /** Returns up to {@code maxPollRecords} buffered records without blocking. */
     ConsumerRecords<K, V> collect() {
         List<List<ConsumerRecord<K, V>>> runs = new ArrayList<>();
         int left = config.maxPollRecords();
@@ -63,10 +63,10 @@ final class Puller<K, V> {
         } catch (UnreadableRecordException e) {
             finished = true;
             boolean wanted = shared.unreadable(chunk, e);
-            wake.run(); // memory came free
+            wake.run(); // memory was freed
             return wanted ? run : List.of();
         } finally {
-            if (!finished) { // an Error: what was read of the chunk is not given out, and read again
+            if (!finished) { // after an Error, the records read from this chunk are not delivered and are fetched again
                 shared.readAgain(chunk, AssignedPartition.NO_OFFSET);
                 wake.run();
             }

@@ -4,15 +4,15 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The form of a consumer that hands records to a handler; what polls do in the other form is done from time to time, on the
- * event loop. Thread-safe, but it is started and ended once.
+ * Delivers records to a handler. The periodic work that {@code poll} would otherwise do runs on the event loop.
+ * Thread-safe, but may be started and stopped only once.
  */
 final class PushForm<K, V> {
     private static final long TEND_NS = 1_000_000_000;
 
     private final ConsumerParts parts;
     private final HandlerPool<K, V> pool;
-    private volatile ScheduledFuture<?> tending; // null when nothing is to be done from time to time
+    private volatile ScheduledFuture<?> tending; // null if there is no periodic work
 
     PushForm(
             ConsumerParts parts,
@@ -57,17 +57,17 @@ final class PushForm<K, V> {
         }
     }
 
-    /** Whether it is one of the handlers' threads. */
+    /** Returns whether the thread is a handler thread. */
     boolean contains(Thread thread) {
         return pool.contains(thread);
     }
 
-    /** Ends the handlers, as {@link HandlerPool#stop}. */
+    /** Stops the handlers; see {@link HandlerPool#stop}. */
     boolean stop(long limitNs) throws InterruptedException {
         return pool.stop(limitNs);
     }
 
-    /** Nothing is done from time to time any more. */
+    /** Cancels the periodic work. */
     void end() {
         if (tending != null) {
             tending.cancel(false);

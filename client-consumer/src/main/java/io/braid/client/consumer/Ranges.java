@@ -3,14 +3,15 @@ package io.braid.client.consumer;
 import java.util.Arrays;
 
 /**
- * Sets of ints as ascending bounds: from, to (not in it), from, to ...; no range is empty, none touches the next. Stateless.
+ * Operations on sets of ints, stored as ascending pairs of from and to (exclusive). Ranges are non-empty and
+ * non-adjacent. Stateless.
  */
 final class Ranges {
     static final int[] NONE = {};
 
     private Ranges() {}
 
-    /** What is in the result of two sets. */
+    /** A binary set operation. */
     enum Rule {
         UNION,
         MINUS,
@@ -38,7 +39,7 @@ final class Ranges {
         return at >= 0 ? at % 2 == 0 : (-at - 1) % 2 == 1;
     }
 
-    /** Walks both from bound to bound. */
+    /** Merges the bounds of both sets in one pass. */
     static int[] combine(int[] first, int[] second, Rule rule) {
         int[] result = new int[first.length + second.length];
         int used = 0;
@@ -63,7 +64,7 @@ final class Ranges {
         return Arrays.copyOf(result, used);
     }
 
-    /** {@code [0-2 5]}. */
+    /** Returns a string such as {@code [0-2 5]}. */
     static String toString(int[] bounds) {
         StringBuilder text = new StringBuilder("[");
         for (int i = 0; i < bounds.length; i += 2) {

@@ -5,7 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Why partitions cannot be read, as the application is to be told: of each the last reason. Owned as the {@link Fetcher} is.
+ * The latest read error of each partition, waiting to be reported to the application. Guarded by the {@link Fetcher}'s
+ * lock.
  */
 final class ReadFailures {
     private final Map<AssignedPartition, RuntimeException> untold = new LinkedHashMap<>();
@@ -14,14 +15,14 @@ final class ReadFailures {
         untold.put(partition, reason);
     }
 
-    /** It does not matter any more. */
+    /** Discards a partition's error. */
     void forget(AssignedPartition partition) {
         untold.remove(partition);
     }
 
     /**
-     * The oldest failure: one that passes is told once, one that waits for a seek again and again, but not before what was
-     * fetched is read; null when there is none.
+     * Returns the oldest error, or null. A transient error is returned once. An error that requires a seek is returned
+     * repeatedly, but only after the partition's buffered records have been read.
      */
     RuntimeException next() {
         var entries = untold.entrySet().iterator();
@@ -38,7 +39,7 @@ final class ReadFailures {
         return null;
     }
 
-    /** Takes the oldest failure away, whether it passes or not; null when there is none. */
+    /** Removes and returns the oldest error, even if it requires a seek. Returns null if there is none. */
     RuntimeException take() {
         RuntimeException first = next();
         untold.values().remove(first);

@@ -1,20 +1,28 @@
 package io.braid.client.consumer;
 
 /**
- * Hears of what a member of a group is given and gives up. In the polling form it is called by the thread that polls, within
- * {@code poll} or {@code close}; else by a thread of the handlers. It may call the consumer, but not poll. What it throws in
- * the polling form comes out of the poll; else it is logged.
+ * A callback for changes to the partitions that a group assigns to this consumer. For a polling consumer, it runs on
+ * the polling thread within {@code poll} or {@code close}, and its exceptions propagate from {@code poll}. With a
+ * handler, it runs on a handler thread, and its exceptions are logged. It may call any consumer method except
+ * {@code poll}.
  */
 public interface RebalanceListener {
-    /** These partitions came; their records come after the call, so that positions may be set by {@link Consumer#seek}. */
+    /**
+     * Called when partitions have been assigned. Their records are delivered only after this method returns, so you can
+     * set their positions with {@link Consumer#seek}.
+     */
     default void onAssigned(PartitionSet added) {}
 
     /**
-     * These partitions go to others when the call returns: the last chance to commit. No record of theirs comes any more; in
-     * the polling form those that were returned before count as handled, and are committed before this with automatic commits.
+     * Called before partitions are handed over to other members. This is the last chance to commit their offsets, and
+     * no more of their records are delivered. For a polling consumer, records that were already returned count as
+     * processed, and an automatic commit precedes this call.
      */
     default void onRevoked(PartitionSet revoked) {}
 
-    /** These partitions are gone already: others may be reading them, and commits for them would fail. */
+    /**
+     * Called when partitions have been lost. Other members may already be reading them, so committing their offsets
+     * would fail.
+     */
     default void onLost(PartitionSet lost) {}
 }

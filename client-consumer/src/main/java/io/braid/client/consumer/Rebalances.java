@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the fetcher the partitions that the group gives, and takes them away: first they are held, so that nobody reads on;
- * when nobody has a chunk of theirs in hand, the application's thread commits what was read and tells the application; then the
- * group hears that they are free. The group's calls come on the event loop; {@link #checkIdle} may be called by any thread.
+ * Applies the group's assignment changes to the fetcher. A revocation first holds the partitions, so that reading
+ * stops. Once no thread is reading any of their chunks, an application thread commits their positions and calls the
+ * listener. The group is then notified that they are released. The group calls this class on the event loop; any thread
+ * may call {@link #checkIdle}.
  */
 final class Rebalances implements GroupMember.Listener {
     private static final Logger log = LoggerFactory.getLogger(Rebalances.class);
@@ -37,23 +38,23 @@ final class Rebalances implements GroupMember.Listener {
     private final AtomicInteger losses = new AtomicInteger();
     private volatile RebalanceListener listener = new RebalanceListener() {};
     private volatile boolean listened;
-    private volatile KafkaException failure; // null while there is none
+    private volatile KafkaException failure; // null unless membership has failed
     private final AtomicBoolean told = new AtomicBoolean();
 
     /**
-     * Partitions that are to be given up.
+     * Partitions that are being revoked.
      *
-     * @param losses how often everything had been lost before: after one more the revocation means nothing, though the same
-     *     partitions may have come again
+     * @param losses the number of times the assignment had been lost before; another loss makes this revocation
+     *     obsolete, even if the same partitions are reassigned
      */
     private record Revocation(
             PartitionSet set, List<AssignedPartition> partitions, int losses, CompletableFuture<Void> done) {}
 
     /**
-     * @param autoCommit whether what was read of partitions that go is to be committed
-     * @param limit of the commit before partitions go
-     * @param onAdded takes topics into use and lets the fetch loop look again
-     * @param onRemoved ends the use of topics, and lets the fetch loop look again, as memory came free
+     * @param autoCommit whether to commit the positions of revoked partitions
+     * @param limit the timeout for that commit
+     * @param onAdded starts tracking the topics and wakes the fetch loop
+     * @param onRemoved stops tracking the topics and wakes the fetch loop, because memory was freed
      */
     Rebalances(
             SharedFetcher shared,
@@ -79,12 +80,12 @@ final class Rebalances implements GroupMember.Listener {
         listened = true;
     }
 
-    /** Why the membership ended for good; null while it has not. */
+    /** Returns the error that ended membership permanently, or null. */
     KafkaException failure() {
         return failure;
     }
 
-    /** The same, once. */
+    /** Like {@link #failure}, but returns the error only once. */
     KafkaException takeFailure() {
         return failure != null && told.compareAndSet(false, true) ? failure : null;
     }
@@ -106,7 +107,7 @@ final class Rebalances implements GroupMember.Listener {
         return revocation.done();
     }
 
-    /** Somebody has given a chunk back: revocations that waited for it go on. */
+    /** Continues the revocations that were waiting for a chunk to be returned. */
     void checkIdle() {
         List<Revocation> idle = new ArrayList<>();
         synchronized (waiting) {
@@ -149,7 +150,7 @@ final class Rebalances implements GroupMember.Listener {
             Thread.currentThread().interrupt();
             throw new InterruptException(e);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("commit before partitions go failed: their last records may be read again cause={}", e.toString());
+            log.warn("commit before revocation failed, records may be consumed again cause={}", e.toString());
         }
     }
 

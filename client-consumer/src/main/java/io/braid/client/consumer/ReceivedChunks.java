@@ -9,15 +9,15 @@ import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
- * What was received and is not read to its end: chunks, in the order in which partitions are to be read, and the memory that
- * they hold. A frame counts from when it is received, or made as a copy, until its last chunk is discarded; a chunk that is
- * taken counts until it is given back. Owned as the {@link Fetcher} is.
+ * Holds the fetched chunks that have not been fully read, in the order in which their partitions will be read, and
+ * accounts for their memory. A frame is charged from when it is received or copied until its last chunk is discarded. A
+ * chunk being read is charged until it is returned. Guarded by the {@link Fetcher}'s lock.
  */
 final class ReceivedChunks {
     private final PrefetchBudget budget;
     private final int copiedBytes;
-    private final ArrayDeque<AssignedPartition> ready = new ArrayDeque<>(); // some are not readable any more
-    private final Set<AssignedPartition> holding = new LinkedHashSet<>(); // with chunks that nobody has taken
+    private final ArrayDeque<AssignedPartition> ready = new ArrayDeque<>(); // may contain partitions that are no longer readable
+    private final Set<AssignedPartition> holding = new LinkedHashSet<>(); // partitions with queued chunks
     private long bufferedBytes;
 
     ReceivedChunks(FetchSettings settings) {
@@ -27,7 +27,7 @@ final class ReceivedChunks {
 
     // ---- memory
 
-    /** An answer came; {@link #release} is to follow when its chunks are added. */
+    /** Charges a response. The caller must call {@link #release} after adding its chunks. */
     void receive(Frame frame) {
         frame.retain();
         budget.add(frame.bytes());
@@ -48,12 +48,12 @@ final class ReceivedChunks {
         return ByteBuffer.allocate(batches.remaining()).put(batches).flip();
     }
 
-    /** Whether {@link #makeRoom} may find room. */
+    /** Returns whether {@link #makeRoom} could succeed. */
     boolean mayHaveRoom() {
         return budget.open() || worthCompacting();
     }
 
-    /** Whether more may be asked for, if need be after what waits was copied. */
+    /** Returns whether there is room for another fetch, compacting the buffered chunks if necessary. */
     boolean makeRoom() {
         if (!budget.open()) {
             compact();
@@ -65,7 +65,7 @@ final class ReceivedChunks {
         return 2 * bufferedBytes < budget.retained();
     }
 
-    /** Copies what waits out of frames that it keeps alive, when that gives back more than half of the memory. */
+    /** Copies chunks out of the frames that they keep alive, if that frees more than half of the memory. */
     private void compact() {
         if (!worthCompacting()) {
             return;
@@ -83,23 +83,26 @@ final class ReceivedChunks {
         }
     }
 
-    /** Whether a partition may have more; one that had too much is to be read down to half of that first. */
+    /**
+     * Returns whether a partition may buffer more. After reaching its limit, it must first be read down to half of the
+     * limit.
+     */
     boolean hasRoom(AssignedPartition partition) {
         long limit = budget.partitionBytes();
         return partition.bufferedBytes < (partition.session == null ? Math.max(1, limit / 2) : limit);
     }
 
-    /** How large the answer of one of so many brokers may be. */
+    /** Returns the size limit for one response when fetching from the given number of brokers. */
     int answerBytes(int brokers) {
         return budget.answerBytes(brokers);
     }
 
-    /** Of the frames that chunks lie in. */
+    /** Returns the total size of the frames that hold chunks. */
     long retainedBytes() {
         return budget.retained();
     }
 
-    /** Of the chunks themselves. */
+    /** Returns the total size of the chunks. */
     long bufferedBytes() {
         return bufferedBytes;
     }
@@ -107,11 +110,11 @@ final class ReceivedChunks {
     // ---- chunks
 
     /**
-     * Keeps what came of a partition; the next fetch of it begins behind that.
+     * Buffers a partition's data and advances its fetch position.
      *
-     * @param received batches, the last of which may be cut off
-     * @param frame where they lie, which was received
-     * @return false when there is no whole batch: then nothing has changed
+     * @param received the batches, of which the last may be truncated
+     * @param frame the memory that holds them, already passed to {@link #receive}
+     * @return false, without changing anything, if there is no complete batch
      */
     boolean add(AssignedPartition partition, ByteBuffer received, List<AbortedTransaction> aborted, Frame frame) {
         ByteBuffer batches = received.slice();
@@ -138,7 +141,7 @@ final class ReceivedChunks {
         return true;
     }
 
-    /** Drops what nobody has taken of a partition. */
+    /** Discards a partition's queued chunks. */
     void drop(AssignedPartition partition) {
         for (Chunk chunk : partition.chunks) {
             discard(chunk);
@@ -167,9 +170,9 @@ final class ReceivedChunks {
     }
 
     /**
-     * Lets a partition be read, if it has something and may be: to be called when anything of that changes for the better.
+     * Queues a partition for reading if it is readable. Must be called whenever it may have become readable.
      *
-     * @param first whether before the others, else after them
+     * @param first whether to queue it at the front
      */
     void offer(AssignedPartition partition, boolean first) {
         if (!partition.queued && readable(partition)) {
@@ -182,7 +185,10 @@ final class ReceivedChunks {
         }
     }
 
-    /** The oldest chunk of the partition that has waited longest, for {@link #giveBack}; null when there is none. */
+    /**
+     * Takes the oldest chunk of the partition that has waited longest, or returns null. The caller must return it with
+     * {@link #giveBack}.
+     */
     Chunk take() {
         for (AssignedPartition partition = ready.poll(); partition != null; partition = ready.poll()) {
             partition.queued = false;
@@ -199,10 +205,10 @@ final class ReceivedChunks {
     }
 
     /**
-     * Takes a chunk back.
+     * Returns a chunk that was taken.
      *
-     * @param kept whether there is more to read in it
-     * @param first whether its partition is read before others
+     * @param kept whether it has unread records
+     * @param first whether its partition is read before the others
      */
     void giveBack(Chunk chunk, boolean kept, boolean first) {
         AssignedPartition partition = chunk.partition;

@@ -12,9 +12,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * The records of one batch one after the other: views of the batch where it is not compressed; else of a window over what comes
- * out of the codec, which is as large as its largest record, so that no batch is unpacked whole. Owned by whoever reads the
- * chunk.
+ * Iterates over the records of one batch. For an uncompressed batch it returns views of the batch. For a compressed
+ * batch it returns views of a window over the decompressed stream, which grows only to the size of the largest record,
+ * so the batch is never decompressed all at once. Owned by the thread that reads the chunk.
  */
 final class RecordBodies {
     private static final byte[] NOTHING = {};
@@ -24,9 +24,9 @@ final class RecordBodies {
     private static final int MAX_DECOMPRESSED_RECORD_BYTES =
             (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 3);
 
-    private final InputStream unpacked; // null when the batch is not compressed
-    private byte[] unpackedBytes; // under the window, when the batch is compressed
-    private ByteBuffer window; // what is readable lies between `at` and `end`
+    private final InputStream unpacked; // null if the batch is uncompressed
+    private byte[] unpackedBytes; // backs the window if the batch is compressed
+    private ByteBuffer window; // the readable bytes are between at and end
     private int at;
     private int end;
     private int nextAt;
@@ -40,7 +40,7 @@ final class RecordBodies {
         this.unpacked = unpacked;
     }
 
-    /** @param bytes of the whole batch, all of which are in the buffer */
+    /** @param bytes the size of the batch, which must be entirely in the buffer */
     static RecordBodies of(ByteBuffer buffer, int batch, int bytes, BufferSupplier buffers) throws IOException {
         int codec = BatchHeader.compression(buffer, batch);
         int from = batch + BatchHeader.SIZE;
@@ -55,9 +55,9 @@ final class RecordBodies {
     }
 
     /**
-     * The next record behind its length field, from position to limit; the same buffer each time.
+     * Returns the next record, without its length field, between position and limit of a reused buffer.
      *
-     * @throws IOException when the codec refuses the bytes, or they end too early
+     * @throws IOException if the data cannot be decompressed or is truncated
      */
     ByteBuffer next() throws IOException {
         at = nextAt;
@@ -65,7 +65,7 @@ final class RecordBodies {
         window.limit(end).position(at).order(ByteOrder.BIG_ENDIAN);
         int size = ByteUtils.readVarint(window);
         if (size < 0) {
-            throw new IOException("a record of " + size + " bytes");
+            throw new IOException("invalid record size: " + size + " bytes");
         }
         if (unpacked != null && size > MAX_DECOMPRESSED_RECORD_BYTES) {
             throw new DecompressionLimitException("a record decompresses to " + size
@@ -77,7 +77,7 @@ final class RecordBodies {
         return window.limit(nextAt).position(at);
     }
 
-    /** Makes {@code bytes} readable from {@code at} on, or, when that is not a must, as many as there are. */
+    /** Makes {@code bytes} bytes readable from {@code at}. Unless {@code must} is set, fewer are acceptable. */
     private void fill(int bytes, boolean must) throws IOException {
         if (end - at >= bytes) {
             return;
@@ -94,7 +94,7 @@ final class RecordBodies {
             }
         }
         if (must && end - at < bytes) {
-            throw new IOException("a record of " + bytes + " bytes, of which there are " + (end - at));
+            throw new IOException("truncated record: expected " + bytes + " bytes, found " + (end - at));
         }
     }
 
@@ -110,7 +110,7 @@ final class RecordBodies {
         end = readable;
     }
 
-    /** Gives back what the codec holds. */
+    /** Releases the codec's resources. */
     void close() {
         if (unpacked != null) {
             try {

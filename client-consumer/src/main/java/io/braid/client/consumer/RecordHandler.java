@@ -1,42 +1,44 @@
 package io.braid.client.consumer;
 
 /**
- * Takes records in the push form: those of one partition one after the other in the order of their offsets, those of several
- * partitions in parallel. Called by the consumer's handler threads, and may block: then no more is fetched for the partition
- * than the prefetch allows.
+ * Processes the records that a consumer pushes to it. The records of one partition are delivered sequentially in offset
+ * order, and different partitions are processed in parallel. The handler runs on the consumer's handler threads and may
+ * block; fetching for the partition then stops at the prefetch limit.
  */
 @FunctionalInterface
 public interface RecordHandler<K, V> {
-    /** What to do with a record that failed. */
+    /** The action to take when a record fails. */
     enum Failure {
-        /** Give it again, after a pause which grows; records behind it wait. */
+        /** Redelivers the record after an increasing backoff. Later records of the partition wait. */
         RETRY,
-        /** Count it as handled. */
+        /** Skips the record, which then counts as handled. */
         SKIP,
-        /** Hand out no more records of the partition until somebody seeks in it. */
+        /** Stops delivering records of the partition until the application seeks. */
         STOP
     }
 
     /**
-     * Handles one record. When it returns, the record counts as handled, and with automatic commits its offset is committed some
-     * time after: it may come again after a crash, but is never missed.
+     * Processes one record. The record counts as handled when this method returns, and with automatic commits its
+     * offset is committed some time later. Delivery is at least once: a record may be redelivered after a crash, but is
+     * never missed.
      *
-     * @throws Exception see {@link #onFailure}
+     * @throws Exception if processing fails; see {@link #onFailure}
      */
     void handle(ConsumerRecord<K, V> record) throws Exception;
 
     /**
-     * What to do after {@link #handle} threw.
+     * Decides what to do after {@link #handle} has thrown an exception. The default is to retry.
      *
-     * @param attempt 1 after the first
+     * @param attempt the number of failed attempts for this record, starting at 1
      */
     default Failure onFailure(ConsumerRecord<K, V> record, Exception failure, int attempt) {
         return Failure.RETRY;
     }
 
     /**
-     * Something keeps partitions from being read: what {@link Consumer#poll} would throw, once each, also when a record cannot be
-     * read or a handler's failure stopped a partition. By default it is logged only.
+     * Called once for each error that prevents a partition from being read. These are the errors that
+     * {@link Consumer#poll} would throw, including unreadable records, and partitions stopped by {@link #onFailure}. By
+     * default, the error is only logged.
      */
     default void onError(RuntimeException failure) {}
 }

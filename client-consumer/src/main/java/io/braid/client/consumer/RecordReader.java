@@ -15,32 +15,32 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.xerial.snappy.SnappyError;
 
 /**
- * Reads the records of a chunk, each when it is asked for: batches are checked and unpacked when their first record is. Markers
- * of transactions, records before the wanted offset and those of aborted transactions are passed over; where compaction left
- * gaps, offsets jump. Owned by whoever took the chunk.
+ * Decodes the records of a chunk on demand. A batch is verified and decompressed when its first record is requested.
+ * Transaction markers, aborted records and records before the fetch offset are skipped, and compaction can leave gaps
+ * in the offsets. Owned by the thread that took the chunk.
  */
 final class RecordReader {
-    /** A header of two bytes needs about 100 bytes of heap, so this many need a fifth of it. */
+    /** A two-byte header takes about 100 bytes of heap, so this limit corresponds to a fifth of the heap. */
     private static final long MAX_HEADERS = Runtime.getRuntime().maxMemory() / 500;
 
     private final Chunk chunk;
     private final ByteBuffer buffer;
     private final boolean checkCrc;
-    private final AbortedTransactions aborted; // null when all that is there is read
-    private BufferSupplier buffers = BufferSupplier.NO_CACHING; // of the codec; its own from the first packed batch on
+    private final AbortedTransactions aborted; // null with read_uncommitted
+    private BufferSupplier buffers = BufferSupplier.NO_CACHING; // codec buffers; cached from the first compressed batch on
 
-    // The batch.
-    private int batch; // where it begins
+    // The current batch.
+    private int batch; // its position in the buffer
     private int nextBatch;
     private RecordBodies bodies; // null between batches
-    private int left; // records of it that were not looked at
-    private int nextDelta; // records come in the order of their offsets
+    private int left; // records not yet read
+    private int nextDelta; // the lowest valid offset delta, since offsets must increase
     private long baseOffset;
     private long baseTimestamp;
     private int leaderEpoch = AssignedPartition.NO_EPOCH;
     private TimestampType timestampType = TimestampType.CREATE_TIME;
 
-    // The record.
+    // The current record.
     private ByteBuffer body;
     private long offset;
     private long timestamp;
@@ -58,9 +58,9 @@ final class RecordReader {
     }
 
     /**
-     * Moves to the next record; false when there is none.
+     * Advances to the next record. Returns false if there is none.
      *
-     * @throws UnreadableRecordException when the bytes are not what was written
+     * @throws UnreadableRecordException if the data is corrupt
      */
     boolean next() {
         try {
@@ -82,8 +82,8 @@ final class RecordReader {
             throw e;
         } catch (DecompressionLimitException e) {
             throw unreadable(e.getMessage(), e);
-        } catch (IOException | RuntimeException | SnappyError | LinkageError e) { // a codec's library may be missing
-            throw unreadable("a batch cannot be unpacked", e);
+        } catch (IOException | RuntimeException | SnappyError | LinkageError e) { // the codec's library may be missing
+            throw unreadable("cannot decode a batch", e);
         }
     }
 
@@ -95,14 +95,14 @@ final class RecordReader {
                 chunk.partition.name, read, BatchHeader.lastOffset(buffer, batch) + 1, message, cause);
     }
 
-    /** Stops before the next batch that has records to read; false when there is none. */
+    /** Opens the next batch that has records to read. Returns false if there is none. */
     private boolean openBatch() throws IOException {
         while (nextBatch < buffer.limit()) {
             batch = nextBatch;
             int bytes = BatchHeader.sizeInBytes(buffer, batch);
             nextBatch = batch + bytes;
             if (BatchHeader.magic(buffer, batch) != BatchHeader.MAGIC) {
-                throw unreadable("a batch of format " + BatchHeader.magic(buffer, batch) + ", not 2", null);
+                throw unreadable("unsupported batch format " + BatchHeader.magic(buffer, batch) + ", expected 2", null);
             }
             boolean skipped = (aborted != null && aborted.covers(buffer, batch))
                     || BatchHeader.isControl(buffer, batch)
@@ -117,7 +117,7 @@ final class RecordReader {
 
     private void open(int bytes) throws IOException {
         if (checkCrc && !BatchHeader.verifyCrc(buffer, batch, bytes)) {
-            throw unreadable("a batch does not fit its CRC", null);
+            throw unreadable("a batch failed its CRC check", null);
         }
         baseOffset = BatchHeader.baseOffset(buffer, batch);
         nextDelta = 0;
@@ -145,7 +145,7 @@ final class RecordReader {
         valueAt = in.position();
         skip(in, valueBytes);
         if (offsetDelta < nextDelta || offsetDelta > BatchHeader.lastOffsetDelta(buffer, batch)) {
-            throw new IOException("a record at offset " + baseOffset + " + " + offsetDelta);
+            throw new IOException("invalid record offset " + baseOffset + " + " + offsetDelta);
         }
         nextDelta = offsetDelta + 1;
         offset = baseOffset + offsetDelta;
@@ -153,7 +153,7 @@ final class RecordReader {
 
     private static void skip(ByteBuffer in, int bytes) throws IOException {
         if (bytes > in.remaining()) {
-            throw new IOException("a field of " + bytes + " bytes, of which there are " + in.remaining());
+            throw new IOException("truncated field: expected " + bytes + " bytes, found " + in.remaining());
         }
         in.position(in.position() + Math.max(0, bytes));
     }
@@ -162,15 +162,15 @@ final class RecordReader {
         return offset;
     }
 
-    /** Of the batch that the record is in. */
+    /** Returns the leader epoch of the current batch. */
     int leaderEpoch() {
         return leaderEpoch;
     }
 
     /**
-     * The record that {@link #next} moved to; asked for once.
+     * Returns the current record. May be called only once per record.
      *
-     * @throws UnreadableRecordException when a deserializer refuses it, or its headers are damaged
+     * @throws UnreadableRecordException if a deserializer fails or the headers are corrupt
      */
     <K, V> ConsumerRecord<K, V> record(Deserializer<K> keys, Deserializer<V> values) {
         String topic = chunk.partition.topic.name;
@@ -182,7 +182,7 @@ final class RecordReader {
                     chunk.partition.name, offset, leaderEpoch, timestamp, timestampType, key, value, headers);
         } catch (IOException | RuntimeException e) {
             throw new UnreadableRecordException(
-                    chunk.partition.name, offset, offset + 1, "a record cannot be deserialized", e);
+                    chunk.partition.name, offset, offset + 1, "cannot deserialize a record", e);
         }
     }
 
@@ -207,7 +207,7 @@ final class RecordReader {
             byte[] key = bytes();
             byte[] value = bytes();
             if (key == null) {
-                throw new IOException("a header without a key");
+                throw new IOException("a header has no key");
             }
             headers.add(new RecordHeader(new String(key, StandardCharsets.UTF_8), value));
         }
@@ -220,14 +220,14 @@ final class RecordReader {
             return null;
         }
         if (length > body.remaining()) {
-            throw new IOException("a header of " + length + " bytes");
+            throw new IOException("invalid header size: " + length + " bytes");
         }
         byte[] copy = new byte[length];
         body.get(copy);
         return copy;
     }
 
-    /** Gives back what a codec holds; reading goes on with the next batch. */
+    /** Releases the codec's resources. Reading continues with the next batch. */
     void close() {
         if (bodies != null) {
             RecordBodies ended = bodies;

@@ -7,13 +7,13 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * What a consumer reads: partitions that the application assigns, or, from the first subscription on, those that the group gives.
- * Any thread.
+ * Determines which partitions a consumer reads: those that the application assigns or, once it subscribes, those that
+ * the group assigns. May be called on any thread.
  */
 final class Selection {
     private final ConsumerParts parts;
     private volatile boolean subscribed;
-    private volatile boolean unsubscribed; // the member knows that nothing is subscribed any more
+    private volatile boolean unsubscribed; // the member has received the empty subscription
 
     Selection(ConsumerParts parts) {
         this.parts = parts;
@@ -23,7 +23,7 @@ final class Selection {
         return subscribed;
     }
 
-    /** By names. */
+    /** Returns the assignment, without topic ids. */
     PartitionSet assignment() {
         return parts.shared.get(Fetcher::assignment);
     }
@@ -32,7 +32,7 @@ final class Selection {
         parts.checkOpen();
         if (subscribed && !givenUp()) {
             throw new IllegalStateException(
-                    "the consumer is subscribed: unsubscribe first, and poll until it has no partitions");
+                    "the consumer is subscribed; unsubscribe first, and poll until it has no partitions");
         }
         subscribed = false;
         PartitionSet wanted = partitions.withoutIds();
@@ -54,7 +54,7 @@ final class Selection {
                 && assignment().isEmpty();
     }
 
-    /** @param subscription tells the group's member, on the event loop */
+    /** @param subscription applies the subscription to the group member, on the event loop */
     void subscribe(Consumer<GroupMember> subscription) {
         parts.checkOpen();
         parts.checkGroup();

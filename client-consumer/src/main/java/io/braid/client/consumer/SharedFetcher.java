@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The {@link Fetcher} under one lock, shared by the event loop, which fetches, and the threads of the application, which read.
- * The lock is held for what a chunk or a call changes, never while records are decoded. Thread-safe.
+ * Shares the {@link Fetcher} between the event loop, which fetches, and the application threads, which read. A single
+ * lock is held for state changes, but never while records are decoded. Thread-safe.
  */
 final class SharedFetcher {
     private final Fetcher fetcher;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
-    private long signals; // guarded by the lock: how often those who wait were told to look
+    private long signals; // the number of signals so far; guarded by the lock
 
     SharedFetcher(Fetcher fetcher) {
         this.fetcher = fetcher;
@@ -38,7 +38,7 @@ final class SharedFetcher {
         }
     }
 
-    /** Those who wait look again. */
+    /** Wakes all waiting threads. */
     void signal() {
         lock.lock();
         try {
@@ -49,7 +49,7 @@ final class SharedFetcher {
         }
     }
 
-    /** To be given to {@link #await}: what is signalled after this is not missed. */
+    /** Returns the signal count to pass to {@link #await}, so that no later signal is missed. */
     long signals() {
         lock.lock();
         try {
@@ -59,7 +59,7 @@ final class SharedFetcher {
         }
     }
 
-    /** Waits until there was a signal since {@code seen}, or the time is over. */
+    /** Waits until the signal count differs from {@code seen} or the timeout expires. */
     void await(long seen, long limitNs) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -72,7 +72,7 @@ final class SharedFetcher {
         }
     }
 
-    /** How what was read of a chunk ended. */
+    /** The result of returning a chunk. */
     record Finished(boolean wanted, boolean mayFetch) {}
 
     Chunk take() {
@@ -112,7 +112,7 @@ final class SharedFetcher {
         }
     }
 
-    /** A duration in nanoseconds; 146 years when it is longer. */
+    /** Converts a duration to nanoseconds, capped at about 146 years. */
     static long nanos(Duration duration) {
         return duration.compareTo(Duration.ofNanos(Long.MAX_VALUE / 2)) > 0 ? Long.MAX_VALUE / 2 : duration.toNanos();
     }

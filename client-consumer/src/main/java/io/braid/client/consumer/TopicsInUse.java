@@ -7,13 +7,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Keeps the topics of assigned partitions in the routing table. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class TopicsInUse {
     private final ClusterClient cluster;
     private final SharedFetcher shared;
     private final Runnable renewRouting;
 
-    /** @param renewRouting lets the fetch loop look at the routing table; any thread */
+    /** @param renewRouting makes the fetch loop reread the routing table; may be called on any thread */
     TopicsInUse(ClusterClient cluster, SharedFetcher shared, Runnable renewRouting) {
         this.cluster = cluster;
         this.shared = shared;
@@ -27,7 +27,7 @@ final class TopicsInUse {
     private void use(String topic) {
         cluster.use(topic).whenComplete((route, failure) -> {
             if (failure == null) {
-                renewRouting.run(); // it may have been in the table before: then there is no news of it to wait for
+                renewRouting.run(); // if the topic was already in the table, no update will follow
             } else if (Failures.cause(failure) instanceof RuntimeException reason) {
                 boolean assigned = shared.get(fetcher -> fetcher.onUnusableTopic(topic, reason));
                 shared.signal();
@@ -45,12 +45,12 @@ final class TopicsInUse {
         }
     }
 
-    /** Ends the use of topics of which nothing is left. */
+    /** Stops tracking the topics that have no partitions left. */
     void release(PartitionSet gone, PartitionSet left) {
         release(gone, left, name -> false);
     }
 
-    /** @param kept whether a topic stays in use although nothing of it is left */
+    /** @param kept selects topics to keep tracking even though they have no partitions left */
     void release(PartitionSet gone, PartitionSet left, Predicate<String> kept) {
         Set<String> names = gone.topicNames();
         names.removeAll(left.topicNames());

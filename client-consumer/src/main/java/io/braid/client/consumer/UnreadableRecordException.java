@@ -3,7 +3,7 @@ package io.braid.client.consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** A batch whose bytes are not what was written, or a record that a deserializer refused. */
+/** Indicates that a batch is corrupt or that a record could not be deserialized. */
 public final class UnreadableRecordException extends KafkaException {
     private static final long serialVersionUID = 1L;
 
@@ -23,12 +23,12 @@ public final class UnreadableRecordException extends KafkaException {
         return topicPartition;
     }
 
-    /** Of the record, or of the first one of the batch. */
+    /** Returns the offset of the unreadable record, or of the first unread record of the corrupt batch. */
     public long offset() {
         return offset;
     }
 
-    /** Where to seek to go on without it. */
+    /** Returns the offset to seek to in order to skip the record or batch. */
     public long nextOffset() {
         return nextOffset;
     }

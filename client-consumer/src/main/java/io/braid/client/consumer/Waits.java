@@ -11,8 +11,8 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Waits for the client's thread, at most {@code apiTimeout}; an interrupt ends a wait, and is set again. Any thread that may wait
- * as {@link ConsumerParts#checkMayWait} says, which is to be asked first.
+ * Blocks on results from the event loop for up to {@code apiTimeout}. An interrupt ends the wait, and the interrupt
+ * status is restored. Callers must first call {@link ConsumerParts#checkMayWait}.
  */
 final class Waits {
     private final ConsumerParts parts;
@@ -23,7 +23,7 @@ final class Waits {
         this.limit = parts.config.apiTimeout();
     }
 
-    /** The future's result, or its failure thrown. */
+    /** Returns the future's result or throws its failure. */
     <T> T await(CompletableFuture<T> future) {
         try {
             return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -34,11 +34,11 @@ final class Waits {
             Throwable cause = Failures.cause(e.getCause());
             throw cause instanceof RuntimeException known ? known : new ApiException(cause);
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException("not answered within " + limit.toMillis() + " ms", e);
+            throw new TimeoutException("no response within " + limit.toMillis() + " ms", e);
         }
     }
 
-    /** The position, when it is known; throws what keeps any partition from being read. */
+    /** Waits until the position is known. Throws a pending read error of any partition. */
     long position(TopicPartition partition) {
         long endNs = System.nanoTime() + limit.toNanos();
         try {

@@ -1,8 +1,8 @@
 /**
- * Reads records of a Braid or Kafka cluster: by assignment or as a member of a group, by polling or by handlers. {@link
- * io.braid.client.consumer.Consumer} is the way in, {@code ConsumerParts} what it is made of. {@code Fetcher} and its parts decide
- * what is fetched and keep what came, without a thread, socket or clock of their own; {@code FetchLoop} does it, on the client's
- * event loop; {@code PollingForm} and {@code PushForm} read, on the application's threads. {@code SharedFetcher} is the lock
- * between them.
+ * A consumer for Braid and Kafka clusters, with manual assignment or group membership, and with polling or handlers.
+ * Read {@link io.braid.client.consumer.Consumer} first; {@code ConsumerParts} connects its components. {@code Fetcher}
+ * decides what to fetch and buffers the data, without using a thread, socket or clock. {@code FetchLoop} sends the
+ * requests on the client's event loop. {@code PollingForm} and {@code PushForm} deliver records on application threads.
+ * {@code SharedFetcher} is the lock between them.
  */
 package io.braid.client.consumer;

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.junit.jupiter.api.Test;
 
-/** What a fetch costs when very many partitions are assigned: counted in bytes and partitions, not in time. */
+/** Measures the cost of a fetch with a very large assignment, in bytes and partitions rather than time. */
 class FetchCostTest {
     private static final int PARTITIONS = 100_000;
     private static final int WITH_DATA = 10;
@@ -57,7 +57,7 @@ class FetchCostTest {
     }
 
     @Test
-    void aRequestNamesWhatHadDataAndNothingElse() {
+    void requestListsOnlyPartitionsThatHadData() {
         log.append(new Random(1));
         fetcher.onRouting(Tables.of("t", Tables.ID, 1, new int[PARTITIONS]), 0);
         fetcher.add(PartitionSet.range("t", Uuid.ZERO_UUID, 0, PARTITIONS), false, 0);
@@ -85,12 +85,12 @@ class FetchCostTest {
         }
         assertThat(fetcher.take()).isNull();
         assertThat(fetcher.touched() - touchedBefore)
-                .as("partitions looked at for an idle fetch and one with data of ten")
+                .as("partitions visited for one idle fetch and one fetch with data for ten")
                 .isEqualTo(2 * WITH_DATA);
     }
 
     @Test
-    void aPartitionThatIsPausedIsNamedOnce() {
+    void pausedPartitionIsListedOnce() {
         fetcher.onRouting(Tables.of("t", Tables.ID, 1, new int[PARTITIONS]), 0);
         fetcher.add(PartitionSet.range("t", Uuid.ZERO_UUID, 0, PARTITIONS), false, 0);
         for (AssignedPartition partition : fetcher.positions().takeUnsettled(Stage.NEEDS_OFFSET)) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A consumer and one broker, which leads the one partition there is, but says at first that another one does. */
+/** One broker leads the only partition, but its first Metadata response names another leader. */
 class FetchLoopTest {
     private static final TopicPartition AT = new TopicPartition("t", 0);
     private static final int BROKER = 0;
@@ -42,7 +42,7 @@ class FetchLoopTest {
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private ProtocolServer server;
-    private int timesAsked; // who leads; owned by the broker's thread
+    private int timesAsked; // Metadata requests so far; owned by the broker's thread
 
     @BeforeEach
     void start() throws Exception {
@@ -65,7 +65,7 @@ class FetchLoopTest {
             case API_VERSIONS -> CATALOG.apiVersionsResponse();
             case METADATA -> metadata((MetadataRequestData) request.body());
             case LIST_OFFSETS -> end();
-            default -> new FetchResponseData().setThrottleTimeMs(60_000); // nothing, and not again soon
+            default -> new FetchResponseData().setThrottleTimeMs(60_000); // an empty response that delays the next fetch
         };
     }
 
@@ -98,7 +98,7 @@ class FetchLoopTest {
     }
 
     @Test
-    void aLookupWhoseLeaderIsNowhereAsksWhoLeads() {
+    void lookupRefreshesMetadataWhenLeaderHasNoAddress() {
         try (Consumer<String, String> consumer = Consumer.builder(
                         "127.0.0.1:" + server.localAddress().getPort(), Deserializer.string(), Deserializer.string())
                 .apiTimeout(Duration.ofSeconds(20))

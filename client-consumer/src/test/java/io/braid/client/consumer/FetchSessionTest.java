@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The table of {@link FetchSession}: what each answer makes of the next request. */
+/** Tests the table in {@link FetchSession}: how each response determines the next request. */
 class FetchSessionTest {
     private static final short VERSION = 17;
     private static final int ID = 7;
@@ -31,7 +31,7 @@ class FetchSessionTest {
         return session.next(VERSION, ++serial, 1024);
     }
 
-    /** A session that the broker keeps, with both partitions in it. */
+    /** Establishes a session with both partitions. */
     private void establish() {
         session.onAnswer(next(), ID, 2);
     }
@@ -52,7 +52,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void theFirstRequestNamesAllAndTheNextOnesWhatIsNew() {
+    void firstRequestIsFullAndLaterOnesAreIncremental() {
         assertFull(next(), 0);
         session.onAnswer(new FetchSession.Call(session, serial, new FetchRequestData(), true, 2), ID, 2);
 
@@ -68,13 +68,13 @@ class FetchSessionTest {
     }
 
     @Test
-    void aBrokerWithoutRoomForASessionGetsFullRequests() {
+    void brokerThatKeepsNoSessionGetsFullRequests() {
         session.onAnswer(next(), 0, 2);
         assertFull(next(), 0);
     }
 
     @Test
-    void aSessionThatTheBrokerDoesNotKnowIsBegunAnew() {
+    void unknownSessionIsRecreated() {
         establish();
         next();
         session.onRefused(Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -82,7 +82,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void afterAnyOtherErrorTheOldSessionIsClosed() {
+    void otherErrorsCloseTheOldSession() {
         for (Errors error : List.of(
                 Errors.INVALID_FETCH_SESSION_EPOCH, Errors.FETCH_SESSION_TOPIC_ID_ERROR, Errors.UNKNOWN_SERVER_ERROR)) {
             establish();
@@ -93,7 +93,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void soItIsWhenNoAnswerCame() {
+    void missingResponseClosesTheOldSession() {
         establish();
         next();
         session.onLost();
@@ -101,13 +101,13 @@ class FetchSessionTest {
     }
 
     @Test
-    void aFullAnswerThatLeavesAPartitionOutIsNotTrusted() {
+    void incompleteFullResponseResetsTheSession() {
         session.onAnswer(next(), ID, 1);
         assertFull(next(), ID);
     }
 
     @Test
-    void whatWasRestartedWhileAnAnswerWasAwaitedIsNamedAnew() {
+    void restartDuringInFlightRequestForcesFullRequest() {
         establish();
         FetchSession.Call call = next();
         session.restart();
@@ -116,7 +116,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void theBrokerIsToldOnceToForget() {
+    void removedPartitionIsForgottenOnce() {
         establish();
         session.remove(first);
         FetchSession.Call call = next();
@@ -126,7 +126,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void whatComesBackBeforeItWasForgottenIsNamedOnly() {
+    void partitionReaddedBeforeNextRequestIsNotForgotten() {
         establish();
         session.remove(first);
         session.add(first);
@@ -135,9 +135,9 @@ class FetchSessionTest {
         assertThat(request.forgottenTopicsData()).isEmpty();
     }
 
-    /** A rebalance that gives everything up and gets it again: brokers add before they forget. */
+    /** Happens when a rebalance revokes and reassigns everything. Brokers process additions before removals. */
     @Test
-    void whatComesBackAsAnotherObjectIsNotForgottenEither() {
+    void partitionReaddedAsNewInstanceIsNotForgotten() {
         establish();
         session.remove(first);
         session.remove(second);
@@ -154,14 +154,14 @@ class FetchSessionTest {
         session.onAnswer(call, ID, 0);
 
         session.remove(back);
-        session.add(new AssignedPartition(again, 1)); // so that there is something to ask for
+        session.add(new AssignedPartition(again, 1)); // so that the session has something to fetch
         assertThat(next().request().forgottenTopicsData())
                 .flatExtracting(FetchRequestData.ForgottenTopic::partitions)
                 .containsExactly(0);
     }
 
     @Test
-    void aTopicThatWasMadeAnewIsNotTheOneToForget() {
+    void recreatedTopicIsDistinctFromTheForgottenOne() {
         establish();
         session.remove(first);
         AssignedTopic anew = new AssignedTopic("t");
@@ -178,7 +178,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void answersToEarlierRequestsAreNotForOneThatCameBack() {
+    void responsesToEarlierRequestsDoNotApplyToReaddedPartition() {
         establish();
         FetchSession.Call before = next();
         session.remove(first);
@@ -190,7 +190,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void topicsAreNamedByNameForOldBrokersInASessionOfItsOwn() {
+    void olderBrokersGetTopicNamesInANewSession() {
         establish();
         FetchSession.Call call = session.next((short) 12, ++serial, 1024);
         assertFull(call, ID);
@@ -198,7 +198,7 @@ class FetchSessionTest {
     }
 
     @Test
-    void brokersBeforeSessionsGetFullRequestsWithoutOne() {
+    void brokersWithoutSessionSupportGetFullRequests() {
         for (int i = 0; i < 2; i++) {
             FetchSession.Call call = session.next((short) 5, ++serial, 1024);
             assertThat(named(call.request())).containsExactlyInAnyOrder(0, 1);

@@ -15,18 +15,21 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.FetchResponseData;
 
-/** Whatever happens to answers, sessions, leaders and the application: every record once, in order, in bounded memory. */
+/**
+ * Every record is read once, in order and within the memory limit, regardless of lost responses, session resets, leader
+ * changes and application calls.
+ */
 class FetcherPropertyTest {
     private static final int PARTITIONS = 5;
     private static final int BROKERS = 3;
     private static final long PREFETCH = 8_000;
     private static final int FETCH = 2_000;
-    private static final int LARGEST_ANSWER = FETCH + 700; // a broker goes past the limit by less than one partition's
+    private static final int LARGEST_ANSWER = FETCH + 700; // a broker exceeds the limit by less than one partition's data
 
     private static final FetchSettings SETTINGS =
             new FetchSettings(FETCH, 600, PREFETCH, 300, 20, 100, 500, false, false, OffsetReset.earliest());
 
-    /** One run with its chances. */
+    /** One randomized run. */
     private static final class World {
         final Random random;
         final Fetcher fetcher = new Fetcher(SETTINGS);
@@ -34,7 +37,7 @@ class FetcherPropertyTest {
         final List<SimulatedBroker> brokers = new ArrayList<>();
         final Map<FetchSession.Call, FetchResponseData> answers = new HashMap<>();
         final List<FetchSession.Call> inFlight = new ArrayList<>();
-        final List<Runnable> lookups = new ArrayList<>(); // on their way
+        final List<Runnable> lookups = new ArrayList<>(); // in flight
         final List<List<Long>> read = new ArrayList<>();
         final List<Chunk> taken = new ArrayList<>();
         int framesAlive;
@@ -90,7 +93,7 @@ class FetcherPropertyTest {
             for (FetchSession session : fetcher.sessions().sendable(nowNs)) {
                 FetchSession.Call call = fetcher.sessions().next(session, (short) 17);
                 inFlight.add(call);
-                if (random.nextInt(12) != 0) { // or it is lost on the way
+                if (random.nextInt(12) != 0) { // otherwise the request is lost
                     answers.put(call, brokers.get(session.broker).answer(call.request()));
                 }
             }
@@ -133,14 +136,14 @@ class FetcherPropertyTest {
             }
             long next = done ? chunk.nextOffset : chunk.reader.offset() + 1;
             if (random.nextInt(5) == 0) {
-                application(); // between what another thread reads and gives back
+                application(); // runs while another thread holds a chunk
             }
             if (fetcher.finish(chunk, next, 0, done, random.nextBoolean(), nowNs)) {
                 read.get(chunk.partition.partition).addAll(offsets);
             }
         }
 
-        /** A chunk that a handler has in hand for long. */
+        /** Returns a chunk that a slow handler has been holding. */
         void giveBack() {
             if (taken.isEmpty()) {
                 Chunk chunk = fetcher.take();
@@ -163,7 +166,7 @@ class FetcherPropertyTest {
             }
         }
 
-        /** What comes of a lookup, some time later: an answer as it was when it was made, or none. */
+        /** Returns the delayed completion of a lookup: either the result as of now, or a failure. */
         Runnable lookup(Stage stage, AssignedPartition partition, int number) {
             SimulatedLog log = logs.get(partition.partition);
             LookupAnswers to = fetcher.lookups();
@@ -177,7 +180,7 @@ class FetcherPropertyTest {
                 return () -> to.onOffset(partition, number, offset, -1, nowNs);
             }
             int epoch = partition.fetchEpoch;
-            long end = epoch < 0 ? -1 : log.end(); // no leader knows the epoch -1
+            long end = epoch < 0 ? -1 : log.end(); // no leader knows epoch -1
             return () -> to.onEpochEnd(partition, number, epoch, end, nowNs);
         }
 
@@ -203,7 +206,7 @@ class FetcherPropertyTest {
                 case 2 -> fetcher.hold(partition, AssignedPartition.HELD_BY_GROUP, random.nextBoolean(), nowNs);
                 default -> {
                     List<Long> offsets = read.get(partition.partition);
-                    if (!offsets.isEmpty()) { // back to what was read, as if the last of it had not been
+                    if (!offsets.isEmpty()) { // seek back to an offset that was already read
                         int keep = random.nextInt(offsets.size());
                         long offset = offsets.get(keep);
                         offsets.subList(keep, offsets.size()).clear();
@@ -213,10 +216,10 @@ class FetcherPropertyTest {
             }
         }
 
-        /** Partitions go and come back, as in a rebalance: they are read from the beginning again. */
+        /** Removes and reassigns partitions, as a rebalance does. They are read from the beginning again. */
         void reassign() {
             if (calm) {
-                return; // else it might never get to the end
+                return; // otherwise the run might never reach the end
             }
             int from = random.nextInt(PARTITIONS);
             int to = random.nextBoolean() ? PARTITIONS : from + 1;
@@ -230,7 +233,7 @@ class FetcherPropertyTest {
             });
         }
 
-        /** Until nothing is left to read. */
+        /** Runs until all records have been read. */
         void calmDown() {
             calm = true;
             while (!taken.isEmpty()) {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Lookups whose partition changes while they are on their way. */
+/** Tests partitions that change while their lookup is in flight. */
 class LookupAnswersTest {
     private static final TopicPartition AT = new TopicPartition("t", 0);
 
@@ -32,7 +32,7 @@ class LookupAnswersTest {
         fetcher.onRouting(Tables.of("t", Tables.ID, epoch, leader), 0);
     }
 
-    /** Returns the number of the partition's lookup. */
+    /** Returns the serial number of the partition's lookup. */
     private int ask(Stage stage) {
         assertThat(fetcher.positions().takeUnsettled(stage)).containsExactly(partition);
         return partition.lookups;
@@ -52,7 +52,7 @@ class LookupAnswersTest {
     }
 
     @Test
-    void aFormerLeaderDoesNotValidateForTheNext() {
+    void responseFromFormerLeaderDoesNotValidatePosition() {
         fetcher.positions().seek(partition, 5, 0, 0);
         int former = ask(Stage.NEEDS_VALIDATION);
         lead(2, 2);
@@ -62,12 +62,12 @@ class LookupAnswersTest {
         assertThat(partition.stage).isEqualTo(Stage.NEEDS_VALIDATION);
 
         fetcher.lookups().onEpochEnd(partition, next, 0, 3, 0);
-        assertThat(partition.position).as("the next one's log was cut off").isEqualTo(3);
+        assertThat(partition.position).as("the new leader's log was truncated").isEqualTo(3);
     }
 
-    /** A leader does not know the epoch -1: its answer would be taken for a log that was cut off. */
+    /** Leaders do not know epoch -1, so their response would be mistaken for a truncation. */
     @Test
-    void aPositionWithoutAnEpochIsNotValidatedWhenWhatWasFetchedIsDropped() {
+    void positionWithoutEpochIsNotValidatedAfterFetchedDataIsDiscarded() {
         SimulatedLog log = new SimulatedLog();
         log.append(new Random(1));
         fetcher.positions().seek(partition, 0, AssignedPartition.NO_EPOCH, 0);
@@ -84,7 +84,7 @@ class LookupAnswersTest {
     }
 
     @Test
-    void whatStoppedAPartitionIsNotForgottenForALookupThatFails() {
+    void failedLookupDoesNotReplaceTheErrorThatStoppedThePartition() {
         fetcher.positions().seek(partition, 5, 0, 0);
         int lookup = ask(Stage.NEEDS_VALIDATION);
         RuntimeException reason = new UnreadableRecordException(AT, 5, 6, "damaged", null);

@@ -15,13 +15,13 @@ import net.jqwik.api.Provide;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A set of partitions is what a plain set of them is. */
+/** Compares {@link PartitionSet} with a plain set. */
 class PartitionSetPropertyTest {
     private static final List<String> NAMES = List.of("a", "aa", "b");
     private static final List<Uuid> IDS =
             List.of(Uuid.ZERO_UUID, new Uuid(1, 1), new Uuid(-1, 1), new Uuid(Long.MIN_VALUE, Long.MIN_VALUE));
 
-    /** Neighbouring partitions. */
+    /** A range of consecutive partitions. */
     record Run(PartitionSet.Topic topic, int from, int length) {}
 
     @Provide
@@ -37,7 +37,7 @@ class PartitionSetPropertyTest {
                 .ofMaxSize(12);
     }
 
-    /** The model's element. */
+    /** An element of the plain set. */
     record Element(PartitionSet.Topic topic, int partition) {}
 
     private static Set<Element> model(List<Run> runs) {
@@ -67,7 +67,7 @@ class PartitionSetPropertyTest {
     }
 
     @Property(tries = 300)
-    void isWhatWasPutIn(@ForAll("runs") List<Run> runs) {
+    void containsExactlyTheAddedPartitions(@ForAll("runs") List<Run> runs) {
         PartitionSet set = set(runs);
         Set<Element> model = model(runs);
 
@@ -88,7 +88,7 @@ class PartitionSetPropertyTest {
     }
 
     @Property(tries = 300)
-    void operationsAreThoseOfSets(@ForAll("runs") List<Run> first, @ForAll("runs") List<Run> second) {
+    void setOperationsMatchThePlainSet(@ForAll("runs") List<Run> first, @ForAll("runs") List<Run> second) {
         PartitionSet one = set(first);
         PartitionSet other = set(second);
         Set<Element> union = model(first);
@@ -106,7 +106,7 @@ class PartitionSetPropertyTest {
     }
 
     @Example
-    void aMillionNeighboursAreOneRange() {
+    void millionConsecutivePartitionsAreOneRange() {
         PartitionSet.Builder builder = PartitionSet.builder();
         for (int p = 0; p < 1_000_000; p++) {
             builder.add("t", Uuid.ZERO_UUID, p);
@@ -121,7 +121,7 @@ class PartitionSetPropertyTest {
     }
 
     @Example
-    void readsAsItsRanges() {
+    void toStringShowsRanges() {
         PartitionSet set =
                 PartitionSet.of(new TopicPartition("b", 5), new TopicPartition("a", 0), new TopicPartition("a", 1));
         assertThat(set.toString()).isEqualTo("a[0-1] b[5]");

@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** What the application's thread does late must not undo what the group did meanwhile. */
+/** A delayed task on the application thread must not undo later changes by the group. */
 class RebalancesTest {
     private static final PartitionSet SET = PartitionSet.range("t", Uuid.ZERO_UUID, 0, 2);
 
@@ -53,7 +53,7 @@ class RebalancesTest {
     }
 
     @Test
-    void aRevocationGivesUpWhatTheApplicationHasLeft() {
+    void revocationRemovesPartitionsAfterNotifyingTheApplication() {
         listen();
         rebalances.onAssign(SET, SET);
         tasks.run();
@@ -69,7 +69,7 @@ class RebalancesTest {
     }
 
     @Test
-    void aRevocationThatALossHasOvertakenLeavesWhatCameAfterwards() {
+    void revocationSupersededByLossKeepsLaterAssignment() {
         listen();
         rebalances.onAssign(SET, SET);
         tasks.run();
@@ -86,10 +86,10 @@ class RebalancesTest {
     }
 
     @Test
-    void whatIsLostWhileTheApplicationIsToldOfItsRevocationStaysWhenItComesAgain() {
+    void partitionsLostAndReassignedDuringOnRevokedStayAssigned() {
         rebalances.listener(new RebalanceListener() {
             @Override
-            public void onRevoked(PartitionSet revoked) { // as if the event loop did so meanwhile
+            public void onRevoked(PartitionSet revoked) { // simulates concurrent calls from the event loop
                 rebalances.onLost(SET);
                 rebalances.onAssign(SET, SET);
             }
@@ -106,7 +106,7 @@ class RebalancesTest {
     }
 
     @Test
-    void tellingOfAnAssignmentDoesNotReleaseWhatIsToGo() {
+    void assignmentCallbackDoesNotReleasePartitionsBeingRevoked() {
         listen();
         rebalances.onAssign(SET, SET);
         CompletableFuture<Void> done = rebalances.onRevoke(PartitionSet.range("t", Uuid.ZERO_UUID, 1, 2));

@@ -11,11 +11,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** What a slow partition keeps does not keep the others from being fetched. */
+/** Data buffered for a slow partition must not prevent fetching the others. */
 class ReceivedChunksTest {
     private static final int FRAME_BYTES = 32 << 10;
     private static final int CHUNK_BYTES = 8 << 10;
-    private static final int FRAMES = 4; // which fill the half of the memory that is for what was received
+    private static final int FRAMES = 4; // enough to fill the half of the memory for received data
 
     private final FetchSettings settings = new FetchSettings(
             FRAME_BYTES, CHUNK_BYTES, 2L * FRAMES * FRAME_BYTES, 1, 20, 100, 500, false, false, OffsetReset.earliest());
@@ -35,7 +35,7 @@ class ReceivedChunksTest {
     }
 
     @Test
-    void thereMayBeRoomOnceTheOthersAreReadThoughEveryFrameIsKept() {
+    void compactionMakesRoomWhenSlowPartitionRetainsEveryFrame() {
         AssignedPartition slow = partition(0);
         List<AssignedPartition> others = List.of(partition(1), partition(2), partition(3));
         for (int i = 0; i < FRAMES; i++) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Batches as Kafka's own code writes them. */
+/** Reads batches written by Kafka's classes. */
 class RecordReaderTest {
     private static final int EPOCH = 5;
 
@@ -69,7 +69,7 @@ class RecordReaderTest {
         for (ByteBuffer batch : batches) {
             size += batch.remaining();
         }
-        ByteBuffer all = ByteBuffer.allocateDirect(size); // as what comes from the network
+        ByteBuffer all = ByteBuffer.allocateDirect(size); // direct, like network buffers
         for (ByteBuffer batch : batches) {
             all.put(batch.duplicate());
         }
@@ -92,7 +92,7 @@ class RecordReaderTest {
     @EnumSource(
             value = CompressionType.class,
             names = {"NONE", "GZIP", "SNAPPY", "LZ4", "ZSTD"})
-    void readsWhatKafkaWrites(CompressionType codec) {
+    void readsBatchesWrittenByKafka(CompressionType codec) {
         Random random = new Random(codec.id);
         SimpleRecord[] records = IntStream.range(0, 200)
                 .mapToObj(i -> {
@@ -133,14 +133,14 @@ class RecordReaderTest {
     }
 
     @Test
-    void whatLiesBeforeTheWantedOffsetIsPassedOver() {
+    void recordsBeforeTheFetchOffsetAreSkipped() {
         Chunk chunk = chunk(3, List.of(), plain(0, "a", "b"), plain(2, "c", "d", "e"));
         assertThat(values(chunk, false)).containsExactly("3=d", "4=e");
         assertThat(chunk.nextOffset).isEqualTo(5);
     }
 
     @Test
-    void gapsThatCompactionLeftArePassedOver() {
+    void compactionGapsAreSkipped() {
         ByteBuffer buffer = ByteBuffer.allocate(1024);
         try (MemoryRecordsBuilder builder = MemoryRecords.builder(
                 buffer, BatchHeader.MAGIC, Compression.NONE, TimestampType.CREATE_TIME, 10L, 0L, EPOCH)) {
@@ -148,7 +148,7 @@ class RecordReaderTest {
             builder.appendWithOffset(15, record(null, "fifteen"));
         }
         ByteBuffer written = buffer.flip().slice();
-        written.putInt(23, 9); // last offset delta: records up to 19 were taken out
+        written.putInt(23, 9); // last offset delta: the records up to 19 were compacted away
         CrcFix.fix(written);
         Chunk chunk = chunk(11, List.of(), written);
 
@@ -156,7 +156,7 @@ class RecordReaderTest {
         assertThat(chunk.nextOffset).isEqualTo(20);
     }
 
-    /** Makes the CRC fit what was changed. */
+    /** Recomputes the CRC of a modified batch. */
     private static final class CrcFix {
         static void fix(ByteBuffer batch) {
             batch.putInt(17, BatchHeader.computeCrc(batch, 0, BatchHeader.sizeInBytes(batch, 0)));
@@ -178,7 +178,7 @@ class RecordReaderTest {
     }
 
     @Test
-    void logAppendTimeIsThatOfTheBatch() {
+    void logAppendTimeComesFromTheBatch() {
         ByteBuffer batch = plain(0, "a").duplicate();
         BatchHeader.setLogAppendTime(batch, 0, 77);
         RecordReader reader = new RecordReader(chunk(0, List.of(), batch), true, false);
@@ -209,7 +209,7 @@ class RecordReaderTest {
     }
 
     @Test
-    void aDamagedBatchIsToldWithItsPlace() {
+    void corruptBatchIsReportedWithItsOffset() {
         ByteBuffer damaged = plain(10, "a", "b");
         damaged.put(damaged.limit() - 2, (byte) 'x');
         RecordReader reader = new RecordReader(chunk(0, List.of(), plain(9, "fine"), damaged), true, false);
@@ -225,7 +225,7 @@ class RecordReaderTest {
     @EnumSource(
             value = CompressionType.class,
             names = {"NONE", "GZIP", "SNAPPY", "LZ4", "ZSTD"})
-    void damageThatTheCrcDoesNotShowEndsInTheSameException(CompressionType codec) {
+    void corruptionWithValidCrcThrowsTheSameException(CompressionType codec) {
         Random random = new Random(1);
         for (int i = 0; i < 300; i++) {
             ByteBuffer batch = batch(10, codec, record("key", "value-a"), record("key", "value-b"));
@@ -244,7 +244,7 @@ class RecordReaderTest {
     }
 
     @Test
-    void aBatchThatWasCutOffIsLeftOut() {
+    void truncatedBatchIsIgnored() {
         ByteBuffer second = plain(2, "c", "d");
         ByteBuffer cut = second.duplicate().limit(second.limit() - 1).slice();
         ByteBuffer all = ByteBuffer.allocate(1024).put(plain(0, "a", "b")).put(cut);

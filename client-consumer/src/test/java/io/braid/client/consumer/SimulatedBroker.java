@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** A broker's side of incremental fetch sessions, as KIP-227 describes it, over logs that all brokers share. */
+/** The broker side of incremental fetch sessions (KIP-227), over logs that all brokers share. */
 final class SimulatedBroker {
     private final int id;
     private final Uuid topic;
@@ -26,7 +26,7 @@ final class SimulatedBroker {
     private final Map<Integer, Session> sessions = new HashMap<>();
     private int nextSessionId = 100;
 
-    /** What a session remembers. */
+    /** The state of one session. */
     private static final class Session {
         int nextEpoch = 1;
         final Map<Integer, Long> offsets = new TreeMap<>();
@@ -80,7 +80,7 @@ final class SimulatedBroker {
             session.offsets.put(p.partition(), p.fetchOffset());
             session.told.remove(p.partition());
         }));
-        // Last, as Apache Kafka does it, and Braid.
+        // Removals are processed last, as in Apache Kafka and Braid.
         request.forgottenTopicsData().forEach(t -> t.partitions().forEach(session.offsets::remove));
     }
 

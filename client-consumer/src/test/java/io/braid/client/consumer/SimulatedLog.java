@@ -9,11 +9,11 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** One partition's log: batches with gaps between their offsets, as compaction leaves them. */
+/** The log of one partition, with the offset gaps that compaction leaves. */
 final class SimulatedLog {
     private final List<MemoryRecords> batches = new ArrayList<>();
     private final List<Long> nextOffsets = new ArrayList<>();
-    final List<Long> offsets = new ArrayList<>(); // that records have
+    final List<Long> offsets = new ArrayList<>(); // the offsets that have records
     long start;
     int leader;
     int leaderEpoch;
@@ -33,7 +33,7 @@ final class SimulatedLog {
         nextOffsets.add(base + records.length);
     }
 
-    /** Whole batches from the one with the offset on, at least one. */
+    /** Returns at least one complete batch, starting with the one that contains the offset. */
     Optional<MemoryRecords> read(long offset, int maxBytes) {
         ByteBuffer read = ByteBuffer.allocate(64 << 10);
         for (int i = 0; i < batches.size(); i++) {

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** At most one pending timer that runs a duty. Owned by the event loop. */
+/** Runs a task on the event loop, with at most one pending timer. Owned by the event loop. */
 public final class Alarm {
     private static final Logger log = LoggerFactory.getLogger(Alarm.class);
 
     private final EventLoop eventLoop;
     private final Runnable duty;
     private final AtomicBoolean woken = new AtomicBoolean();
-    private ScheduledFuture<?> pending; // null when there is none
+    private ScheduledFuture<?> pending; // null if no timer is pending
     private long pendingAtNs;
 
     public Alarm(EventLoop eventLoop, Runnable duty) {
@@ -23,13 +23,16 @@ public final class Alarm {
         this.duty = duty;
     }
 
-    /** Runs the duty soon, once for however many calls came before it; any thread. Nothing happens when the event loop has ended. */
+    /**
+     * Schedules the task to run as soon as possible, coalescing multiple calls. May be called on any thread. Has no
+     * effect if the event loop has shut down.
+     */
     public void now() {
         if (woken.compareAndSet(false, true)) {
             try {
                 eventLoop.execute(this::wake);
             } catch (RejectedExecutionException e) {
-                log.trace("the event loop has ended", e);
+                log.trace("the event loop has shut down", e);
             }
         }
     }
@@ -39,7 +42,9 @@ public final class Alarm {
         duty.run();
     }
 
-    /** Runs the duty at {@code atNs} (of {@link System#nanoTime}) at the latest; an earlier pending timer stays. */
+    /**
+     * Schedules the task to run no later than {@code atNs} ({@link System#nanoTime}). An earlier pending timer is kept.
+     */
     public void at(long atNs) {
         if (pending != null && pendingAtNs - atNs <= 0) {
             return;

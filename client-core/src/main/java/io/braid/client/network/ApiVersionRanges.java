@@ -11,9 +11,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The requests that a broker and this client both speak, and in which versions; and the features of its cluster. Immutable. */
+/** The API versions that both a broker and this client support, and the cluster's feature levels. Immutable. */
 public final class ApiVersionRanges {
-    /** What a client may send. */
+    /** The requests that a client may send. */
     static final ApiCatalog CATALOG = PageApis.addTo(WatchApi.addTo(ApiCatalog.builder()))
             .kafka(ApiKeys.API_VERSIONS)
             .kafka(ApiKeys.METADATA)
@@ -60,7 +60,7 @@ public final class ApiVersionRanges {
         response.finalizedFeatures().forEach(feature -> features.put(feature.name(), feature.maxVersionLevel()));
     }
 
-    /** The level of a feature that the cluster works at, 0 when it does not have it. */
+    /** Returns the finalized level of a feature, or 0 if the cluster does not have it. */
     public int feature(String name) {
         return features.getOrDefault(name, (short) 0);
     }
@@ -70,14 +70,14 @@ public final class ApiVersionRanges {
     }
 
     /**
-     * The highest version of a request that both sides speak, at most {@code limit}.
+     * Returns the highest version, up to {@code limit}, that both sides support.
      *
-     * @throws UnsupportedVersionException when there is none; trying again does not help
+     * @throws UnsupportedVersionException if there is none; retrying does not help
      */
     public short version(ApiKeys key, int limit) {
         Range range = ranges.get(key.id);
         if (range == null || range.min() > limit) {
-            throw new UnsupportedVersionException("the broker does not speak " + key + " in a version up to " + limit);
+            throw new UnsupportedVersionException("the broker does not support " + key + " in any version up to " + limit);
         }
         return (short) Math.min(range.max(), limit);
     }

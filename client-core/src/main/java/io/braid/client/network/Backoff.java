@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * Growing pauses between attempts: doubled each time, spread by a fifth up and down so that clients which failed together do
- * not come back together. Owned by one thread; chance comes in as a parameter.
+ * Exponential backoff with 20% jitter, so that clients that fail together do not retry together. Owned by one thread;
+ * the source of randomness is injected.
  */
 public final class Backoff {
     private static final double SPREAD = 0.2;
@@ -15,24 +15,28 @@ public final class Backoff {
     private final DoubleSupplier random;
     private int attempts;
 
-    /** @param random values from 0 to below 1 */
+    /**
+     * Creates a backoff that doubles from {@code first} to {@code max}.
+     *
+     * @param random returns values from 0 (inclusive) to 1 (exclusive)
+     */
     public Backoff(Duration first, Duration max, DoubleSupplier random) {
         if (first.isNegative() || first.isZero() || max.compareTo(first) < 0) {
-            throw new IllegalArgumentException("pauses from " + first + " to " + max);
+            throw new IllegalArgumentException("invalid backoff range: " + first + " to " + max);
         }
         this.firstNs = first.toNanos();
         this.maxNs = max.toNanos();
         this.random = random;
     }
 
-    /** The pause before the next attempt, in nanoseconds: never more than the maximum and its spread. */
+    /** Returns the next delay in nanoseconds, which is at most the maximum plus jitter. */
     public long nextNs() {
         double pause = Math.min((double) maxNs, firstNs * Math.pow(2, attempts));
         attempts = Math.min(attempts + 1, 62);
         return (long) (pause * (1 - SPREAD + 2 * SPREAD * random.getAsDouble()));
     }
 
-    /** An attempt succeeded: the next pause is the first again. */
+    /** Resets the delay after a successful attempt. */
     public void reset() {
         attempts = 0;
     }

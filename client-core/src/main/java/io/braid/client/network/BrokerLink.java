@@ -15,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to one address, made when it is first asked for and again, after a pause, when it is lost. Owned by the
- * event loop: all methods are called on it, and all futures complete on it.
+ * The connection to one address. It is established on first use, and again after a backoff when it is lost. Owned by
+ * the event loop, on which all methods are called and all futures complete.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 public final class BrokerLink {
     private static final Logger log = LoggerFactory.getLogger(BrokerLink.class);
 
-    /** Hears of changes, on the event loop. */
+    /** Receives state changes on the event loop. */
     public interface Listener {
-        /** The link may be used. */
+        /** Called when the link is ready. */
         void onReady(BrokerLink link);
 
-        /** The link was lost, or could not be made; after {@link #retryInNs} it may be asked for again. */
+        /** Called when the link is lost or cannot be established. It can reconnect after {@link #retryInNs}. */
         void onDown(BrokerLink link, Throwable cause);
     }
 
@@ -37,13 +37,13 @@ public final class BrokerLink {
     private final Listener listener;
     private Optional<Connector.Ready> ready = Optional.empty();
     private boolean connecting;
-    /** Whether it would say nothing if the broker ended the connection now: it has answered nothing since the link is ready. */
+    /** True until the first response arrives. A disconnect before then may indicate mismatched security settings. */
     private boolean unexplained;
 
     private boolean closed;
     private long retryAtNs;
     private boolean paused;
-    /** How often in a row the broker took a connection and then was too slow. */
+    /** The number of consecutive connection attempts that timed out after the broker accepted them. */
     private int silences;
 
     BrokerLink(BrokerNode node, Connector connector, Backoff backoff, Listener listener) {
@@ -61,7 +61,7 @@ public final class BrokerLink {
         return ready.isPresent() && ready.get().client().isOpen();
     }
 
-    /** Begins to connect, unless the link is ready, or on its way, or in the pause after a failure. */
+    /** Starts connecting, unless the link is ready, already connecting, or backing off. */
     public void ensure(long nowNs) {
         if (closed || connecting || ready() || retryInNs(nowNs) > 0) {
             return;
@@ -73,7 +73,7 @@ public final class BrokerLink {
                 .whenComplete(this::onConnected);
     }
 
-    /** How long the pause after a failure still lasts; 0 when there is none. */
+    /** Returns the remaining backoff in nanoseconds, or 0 if there is none. */
     public long retryInNs(long nowNs) {
         return paused ? Math.max(0, retryAtNs - nowNs) : 0;
     }
@@ -108,7 +108,7 @@ public final class BrokerLink {
             IOException lost = new IOException("connection to " + node.address() + " was lost");
             if (!unexplained) {
                 down(lost);
-            } else { // who has to log in and does not is told so by nothing else
+            } else { // a disconnect is the only sign that the listener requires authentication
                 connecting = true;
                 connector.explain(node.host(), node.port(), lost).thenAccept(cause -> {
                     connecting = false;
@@ -128,9 +128,9 @@ public final class BrokerLink {
     }
 
     /**
-     * What the broker speaks.
+     * Returns the versions that the broker supports.
      *
-     * @throws IllegalStateException when the link is not ready
+     * @throws IllegalStateException if the link is not ready
      */
     public ApiVersionRanges versions() {
         return ready.orElseThrow(() -> new IllegalStateException("not connected to " + node.address()))
@@ -138,17 +138,18 @@ public final class BrokerLink {
     }
 
     /**
-     * Sends a request; requests are answered in their order. Fails with an IOException when the link is not ready or is lost
-     * before the answer (whether the broker acted on the request is not known), or a TimeoutException, after which the
-     * link is closed, since what would come behind the missing answer cannot come.
+     * Sends a request. Responses arrive in request order. The future fails with an IOException if the link is not ready
+     * or is lost before the response, in which case the broker may or may not have processed the request. It fails with
+     * a TimeoutException if the response is late; the link is then closed, because no later response can arrive before
+     * it.
      */
     public CompletableFuture<ApiMessage> send(short key, short version, ApiMessage request, Duration timeout) {
         return call(request, version, client -> client.send(key, version, request, timeout));
     }
 
     /**
-     * As {@link #send}, for a request that the broker does not answer: an empty answer comes as soon as the operating system has taken
-     * the request.
+     * Like {@link #send}, but for a request that has no response. The future completes with an empty message once the
+     * request has been written to the socket.
      */
     public CompletableFuture<ApiMessage> sendUnanswered(
             short key, short version, ApiMessage request, Duration timeout) {
@@ -156,8 +157,8 @@ public final class BrokerLink {
     }
 
     /**
-     * As {@link #send}, but records in the response are views of the frame that was received: release it when they are done
-     * with.
+     * Like {@link #send}, but the records in the response are views of the received frame. The caller must release the
+     * response.
      */
     public CompletableFuture<LeasedResponse> sendLeased(
             short key, short version, ApiMessage request, Duration timeout) {
@@ -174,12 +175,12 @@ public final class BrokerLink {
         return sending.apply(client).whenComplete((answer, failure) -> {
             unexplained &= failure != null && !(failure instanceof TimeoutException);
             if (failure instanceof TimeoutException) {
-                client.close(); // a broker that is silent would not say why either
+                client.close(); // an unresponsive broker would not respond to a probe either
             }
         });
     }
 
-    /** Closes for good; requests in flight fail. */
+    /** Closes the link permanently and fails in-flight requests. */
     public void close() {
         closed = true;
         ready.ifPresent(made -> made.client().close());

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** The links of one client, one for each broker that was asked for. Owned by the event loop. */
+/** The links of one client, one per broker in use. Owned by the event loop. */
 public final class BrokerLinks {
     private final ClientConfig config;
     private final Connector connector;
@@ -20,7 +20,11 @@ public final class BrokerLinks {
     private final BrokerLink.Listener listener;
     private final Map<Integer, BrokerLink> links = new HashMap<>();
 
-    /** @param listener hears of the links that {@link #to} makes */
+    /**
+     * Creates an empty set of links.
+     *
+     * @param listener receives the events of the links that {@link #to} creates
+     */
     public BrokerLinks(ClientConfig config, EventLoops loops, Random random, BrokerLink.Listener listener) {
         this.config = config;
         this.eventLoop = loops.next();
@@ -33,13 +37,16 @@ public final class BrokerLinks {
         return eventLoop;
     }
 
-    /** A link of the caller's own. */
+    /** Creates a dedicated link that the caller owns. */
     public BrokerLink make(BrokerNode to, BrokerLink.Listener ofLink) {
         Backoff backoff = new Backoff(config.reconnectBackoff(), config.reconnectBackoffMax(), random::nextDouble);
         return new BrokerLink(to, connector, backoff, ofLink);
     }
 
-    /** The link to a broker, begun if it is not there; made anew when the broker's address changed. */
+    /**
+     * Returns the link to a broker and starts connecting if necessary. The link is replaced if the broker's address has
+     * changed.
+     */
     public BrokerLink to(BrokerNode node, long nowNs) {
         BrokerLink link = links.get(node.id());
         if (link == null || !link.node().address().equals(node.address())) {
@@ -53,7 +60,7 @@ public final class BrokerLinks {
         return link;
     }
 
-    /** Closes the links to brokers that are not among these: they are dead, and nothing should wait for their answers. */
+    /** Closes the links to all other brokers, so that no request waits for a dead broker. */
     public void keepOnly(Set<Integer> brokers) {
         List<BrokerLink> gone = links.values().stream()
                 .filter(link -> !brokers.contains(link.node().id()))
@@ -62,7 +69,7 @@ public final class BrokerLinks {
         gone.forEach(BrokerLink::close);
     }
 
-    /** One of these brokers' links that is ready. */
+    /** Returns a ready link to any of the given brokers. */
     public Optional<BrokerLink> ready(Collection<BrokerNode> nodes) {
         return nodes.stream()
                 .map(node -> Optional.ofNullable(links.get(node.id())))
@@ -71,7 +78,7 @@ public final class BrokerLinks {
                 .findFirst();
     }
 
-    /** Whether a broker failed so recently that it is not tried again yet. */
+    /** Returns whether the link to a broker is backing off after a failure. */
     public boolean paused(BrokerNode node, long nowNs) {
         BrokerLink link = links.get(node.id());
         return link != null && link.retryInNs(nowNs) > 0;

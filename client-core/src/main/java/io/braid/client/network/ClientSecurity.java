@@ -20,11 +20,11 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * TLS and login for Braid's own clients out of the properties of Kafka's: {@code security.protocol}, {@code ssl.*} and {@code sasl.*}.
- * Others are passed over. Thread-safe; close it after the clients that use it.
+ * Configures TLS and SASL for Braid's clients from Kafka client properties: {@code security.protocol}, {@code ssl.*}
+ * and {@code sasl.*}. Other properties are ignored. Thread-safe; close it after the clients that use it.
  */
 public final class ClientSecurity implements AutoCloseable {
-    /** Neither TLS nor a login. */
+    /** Uses neither TLS nor SASL. */
     public static final ClientSecurity NONE = new ClientSecurity(Optional.empty(), false, Optional.empty());
 
     private final Optional<SslContext> tls;
@@ -38,9 +38,10 @@ public final class ClientSecurity implements AutoCloseable {
     }
 
     /**
-     * Reads the files that the properties name, and logs in where that is done without a broker. Blocks.
+     * Reads the files that the properties refer to, and performs any part of the login that needs no broker. This
+     * method blocks.
      *
-     * @throws IllegalArgumentException with one line, when that does not work
+     * @throws IllegalArgumentException with a one-line message, if the properties are invalid or the login fails
      */
     public static ClientSecurity of(Map<String, String> properties) {
         SecurityProtocol protocol = protocol(properties);
@@ -58,15 +59,15 @@ public final class ClientSecurity implements AutoCloseable {
                     hasLogin ? Optional.of(new JaasLogin(configs)) : Optional.empty());
         } catch (KafkaException | IllegalArgumentException | LoginException e) {
             throw new IllegalArgumentException(reason(e), e);
-        } catch (NoClassDefFoundError e) { // Kafka's clients read tokens with it, and do not bring it
-            throw new IllegalArgumentException("a login by tokens needs jackson-databind on the class path", e);
+        } catch (NoClassDefFoundError e) { // kafka-clients parses tokens with Jackson, but does not depend on it
+            throw new IllegalArgumentException("token authentication requires jackson-databind on the class path", e);
         }
     }
 
     /**
-     * What finds out whether a listener is to be talked to as the properties say. Nobody logs in for that.
+     * Returns a check of whether a listener matches the properties. The check does not authenticate.
      *
-     * @throws IllegalArgumentException as {@link #of}
+     * @throws IllegalArgumentException as for {@link #of}
      */
     public static ListenerCheck check(Map<String, String> properties) {
         SecurityProtocol protocol = protocol(properties);
@@ -79,7 +80,7 @@ public final class ClientSecurity implements AutoCloseable {
                 Optional.of(properties.getOrDefault(SaslConfigs.SASL_MECHANISM, SaslConfigs.DEFAULT_SASL_MECHANISM)));
     }
 
-    /** Whether a property is one of those that are read here. */
+    /** Returns whether this class reads the given property. */
     public static boolean isOne(String property) {
         return property.equals(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG)
                 || Known.PROPERTIES.names().contains(property);
@@ -89,7 +90,7 @@ public final class ClientSecurity implements AutoCloseable {
         return tls;
     }
 
-    /** Whether a broker's certificate must name its host. */
+    /** Returns whether a broker's certificate must match its host name. */
     public boolean verifiesHostname() {
         return verifiesHostname;
     }
@@ -98,7 +99,7 @@ public final class ClientSecurity implements AutoCloseable {
         return login.map(one -> one);
     }
 
-    /** Sets a client up with both. */
+    /** Applies the TLS and SASL settings to a client builder. */
     public void applyTo(ClientConfig.Builder client) {
         tls.ifPresent(context -> client.tls(context, verifiesHostname));
         login.ifPresent(client::sasl);
@@ -120,7 +121,7 @@ public final class ClientSecurity implements AutoCloseable {
 
     private static SslContext tls(Map<String, Object> configs) {
         Map<String, Object> settings = new HashMap<>(configs);
-        settings.putIfAbsent("ssl.client.auth", "none"); // for servers, and missed without
+        settings.putIfAbsent("ssl.client.auth", "none"); // a server setting, but the factory requires it
         try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
             factory.configure(settings);
             return new JdkSslContext(
@@ -137,14 +138,14 @@ public final class ClientSecurity implements AutoCloseable {
         }
     }
 
-    /** Null where the JVM is to choose. */
+    /** Returns null to use the JVM's defaults. */
     private static List<String> list(Map<String, Object> configs, String name) {
         return configs.get(name) instanceof List<?> list && !list.isEmpty()
                 ? list.stream().map(String::valueOf).toList()
                 : null;
     }
 
-    /** Made when they are first needed: most clients do without. */
+    /** Initialized lazily, because most clients do not need it. */
     private static final class Known {
         static final ConfigDef PROPERTIES = new ConfigDef();
 
@@ -154,7 +155,7 @@ public final class ClientSecurity implements AutoCloseable {
         }
     }
 
-    /** What the outermost exception was about, and what the innermost found. */
+    /** Combines the messages of the outermost exception and the root cause. */
     private static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {

@@ -23,12 +23,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Makes connections ready for use: connected, by TLS if it is configured, versions negotiated, logged in. Owned by the event
- * loop that all of a client's connections are on.
+ * Establishes connections: connects, performs the TLS handshake if configured, negotiates versions and authenticates.
+ * Owned by the client's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Connector {
-    /** Spoken by every broker since Kafka 2.4. */
+    /** Supported by every broker since Kafka 2.4. */
     private static final short API_VERSIONS_VERSION = 3;
 
     private static final short SASL_HANDSHAKE_VERSION = 1;
@@ -37,7 +37,7 @@ final class Connector {
     private final ClientConfig config;
     private final EventLoop eventLoop;
     private final ListenerCheck check;
-    /** By address, what is being found out about a listener; empty if nothing speaks against it. */
+    /** The listener probes in progress, by address. A result is empty if no mismatch was found. */
     private final Map<String, CompletableFuture<Optional<Throwable>>> looks = new HashMap<>();
 
     Connector(ClientConfig config, EventLoop eventLoop) {
@@ -47,8 +47,8 @@ final class Connector {
     }
 
     /**
-     * For each answer on a new connection. Very many clients may have come to a broker before, and who gives up has to begin again behind all
-     * others: so it doubles with each time in a row that it was too short.
+     * Returns the timeout for each response on a new connection. It doubles with each consecutive timeout, because a
+     * broker may have a long queue of connecting clients, and a client that gives up goes to the back of that queue.
      */
     Duration patience(int silences) {
         return config.connectTimeout().multipliedBy(1L << Math.min(silences, MOST_DOUBLINGS));
@@ -58,9 +58,10 @@ final class Connector {
     record Ready(ProtocolClient client, ApiVersionRanges versions) {}
 
     /**
-     * Fails with what went wrong, an IOException or an ApiException of Kafka's; completes on the event loop.
+     * Establishes a connection. The future completes on the event loop, and fails with an IOException or a Kafka
+     * ApiException.
      *
-     * @param patience for each answer once there is a connection
+     * @param patience the timeout for each response once the socket is connected
      */
     CompletableFuture<Ready> connect(String host, int port, Duration patience) {
         CompletableFuture<Ready> result = new CompletableFuture<>();
@@ -86,14 +87,15 @@ final class Connector {
     }
 
     /**
-     * Looks what is behind the end of a connection that never was of use: a listener that is to be talked to otherwise, or that cannot be
-     * trusted, is an AuthenticationException, since trying again does not help. On the event loop, and completes there.
+     * Diagnoses a connection that closed before it could be used. Mismatched security settings and untrusted
+     * certificates result in an AuthenticationException, because retrying does not help. Called, and completes, on the
+     * event loop.
      */
     CompletableFuture<Throwable> explain(String host, int port, Throwable failure) {
         if (failure instanceof AuthenticationException
                 || hasCause(failure, SocketException.class)
                 || isSilence(failure)) {
-            return CompletableFuture.completedFuture(failure); // it says all, or nobody is there who would
+            return CompletableFuture.completedFuture(failure); // the cause is already clear, or there is no listener to probe
         }
         if (hasCause(failure, CertificateException.class)) {
             return CompletableFuture.completedFuture(new SslAuthenticationException(failure.getMessage(), failure));
@@ -101,12 +103,15 @@ final class Connector {
         return look(host, port).thenApply(found -> found.orElse(failure));
     }
 
-    /** Whether the broker has not answered in time. */
+    /** Returns whether the failure is a timeout. */
     static boolean isSilence(Throwable failure) {
         return hasCause(failure, TimeoutException.class) || hasCause(failure, SslHandshakeTimeoutException.class);
     }
 
-    /** Asks a listener once for all connections that end at the same time: a broker in trouble would only have more of it. */
+    /**
+     * Probes a listener once for all connections that fail at the same time, to avoid adding load to a struggling
+     * broker.
+     */
     private CompletableFuture<Optional<Throwable>> look(String host, int port) {
         String address = host + ":" + port;
         CompletableFuture<Optional<Throwable>> begun = looks.get(address);
@@ -117,7 +122,7 @@ final class Connector {
                         () -> check.mismatch(host, port, config.connectTimeout())
                                 .<Throwable>map(found -> found),
                         Connector::runApart)
-                .exceptionally(any -> Optional.empty()) // then the failure that led here says most
+                .exceptionally(any -> Optional.empty()) // fall back to the original failure
                 .thenComposeAsync(
                         mismatch -> {
                             boolean mayWantLogin = mismatch.isEmpty()
@@ -140,7 +145,7 @@ final class Connector {
         thread.start();
     }
 
-    /** The check can look behind TLS only with a context of the JDK; this can with any. */
+    /** Checks whether a TLS listener requires SASL. Unlike {@link ListenerCheck}, this works with any TLS context. */
     private CompletableFuture<Optional<Throwable>> askForLogin(String host, int port) {
         Duration patience = config.connectTimeout();
         SaslHandshakeRequestData question = new SaslHandshakeRequestData().setMechanism("");

@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A thread that serves clients: their sockets, their timers, their callbacks. One is shared by all clients of the process
- * that bring none of their own; it begins with the first and ends with the last. Thread-safe.
+ * The event loop thread that runs the sockets, timers and callbacks of clients. By default, all clients in a process
+ * share one, which starts with the first client and stops with the last. Thread-safe.
  */
 public final class EventLoops implements AutoCloseable {
     private static final Object LOCK = new Object();
     private static final AtomicInteger NAMES = new AtomicInteger();
-    private static MultiThreadIoEventLoopGroup sharedGroup; // guarded by LOCK, as is the count
+    private static MultiThreadIoEventLoopGroup sharedGroup; // this and the count are guarded by LOCK
     private static int sharedUsers;
 
     private final MultiThreadIoEventLoopGroup group;
@@ -26,7 +26,7 @@ public final class EventLoops implements AutoCloseable {
         this.shared = shared;
     }
 
-    /** A share in the one of the process; to be closed once. */
+    /** Returns a reference to the process-wide event loop. You must close it. */
     public static EventLoops shared() {
         synchronized (LOCK) {
             if (sharedUsers++ == 0) {
@@ -36,7 +36,7 @@ public final class EventLoops implements AutoCloseable {
         }
     }
 
-    /** A thread of its own; the clients that use it must be closed before it is. */
+    /** Creates a dedicated event loop. Close the clients that use it before you close it. */
     public static EventLoops own() {
         return new EventLoops(newGroup(), false);
     }
@@ -54,7 +54,7 @@ public final class EventLoops implements AutoCloseable {
         return group.next();
     }
 
-    /** Ends the thread, if this was the last to use it, without waiting for it. */
+    /** Releases this reference, and stops the thread if it was the last. This method does not block. */
     @Override
     public void close() {
         synchronized (LOCK) {

@@ -2,11 +2,11 @@ package io.braid.client.network;
 
 import java.util.concurrent.CompletionException;
 
-/** What futures wrap failures in, taken off. Stateless. */
+/** Unwraps the exceptions of futures. Stateless. */
 public final class Failures {
     private Failures() {}
 
-    /** The failure itself. */
+    /** Returns the failure without its CompletionException wrappers. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {

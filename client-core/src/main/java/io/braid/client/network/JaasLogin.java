@@ -21,8 +21,8 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefresh
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 
 /**
- * A login as {@code sasl.mechanism} and {@code sasl.jaas.config} describe it, by Kafka's own login modules, which also fetch tokens and
- * renew them. Thread-safe.
+ * Authenticates as configured by {@code sasl.mechanism} and {@code sasl.jaas.config}. Uses Kafka's login modules, which
+ * also fetch and refresh tokens. Thread-safe.
  */
 final class JaasLogin implements SaslLogin, AutoCloseable {
     private static final String OAUTHBEARER = "OAUTHBEARER";
@@ -33,10 +33,10 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
     private final LoginManager manager;
 
     /**
-     * Logs in where that is done without a broker, such as at a server for tokens. Blocks.
+     * Performs the part of the login that needs no broker, such as fetching a token. Blocks.
      *
-     * @param configs typed as Kafka's classes want them
-     * @throws LoginException it cannot be done
+     * @param configs the parsed values that Kafka's classes expect
+     * @throws LoginException if the login fails
      */
     JaasLogin(Map<String, ?> configs) throws LoginException {
         this.configs = configs;
@@ -65,12 +65,15 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
         SaslClient client = asSubject(() -> Sasl.createSaslClient(
                 new String[] {mechanism}, ownName(), manager.serviceName(), host, configs, answers));
         if (client == null) {
-            throw new SaslException("there is no client for " + mechanism);
+            throw new SaslException("no SASL client is available for " + mechanism);
         }
         return new OfSubject(client);
     }
 
-    /** In Kerberos, whose tickets these are; else the mechanism asks for a name when it needs one. */
+    /**
+     * Returns the Kerberos principal that owns the tickets, or null. Other mechanisms request a name when they need
+     * one.
+     */
     private String ownName() {
         return manager.subject().getPrincipals(KerberosPrincipal.class).stream()
                 .map(KerberosPrincipal::getName)
@@ -83,7 +86,7 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
         manager.release();
     }
 
-    /** Kafka's handlers find name and password with the subject that the thread works for. */
+    /** Runs an action as the subject, from which Kafka's callback handlers read the name and password. */
     private <T> T asSubject(Callable<T> action) throws SaslException {
         try {
             return SecurityManagerCompatibility.get().callAs(manager.subject(), action);
@@ -94,7 +97,7 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
         }
     }
 
-    /** The same client, which always works for the subject. */
+    /** Wraps a SASL client so that it evaluates challenges as the subject. */
     private final class OfSubject implements SaslClient {
         private final SaslClient client;
 

@@ -25,11 +25,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Compares how a client is set up with what a listener speaks. Who talks to a listener in the wrong way is only hung up on, by brokers of
- * Kafka too, and would go on trying. This asks on connections of its own, by requests that change nothing. Immutable; blocks.
+ * Detects a mismatch between a client's security settings and a listener's. Brokers, including Kafka's, simply
+ * disconnect a misconfigured client, which would then retry forever. The check uses separate connections and read-only
+ * requests, and it blocks. Immutable.
  *
- * @param tls how the client secures its connections; empty when it does not
- * @param mechanism by which the client logs in; empty when it does not
+ * @param tls the client's TLS settings, or empty if it does not use TLS
+ * @param mechanism the client's SASL mechanism, or empty if it does not use SASL
  */
 public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     private static final short HANDSHAKE_VERSION = 1;
@@ -38,13 +39,12 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     private static final int TLS_HANDSHAKE = 22;
 
     /**
-     * What a client has for TLS.
+     * The TLS settings of a client.
      *
-     * @param context empty where it is none of the JDK's: then it is not asked whether the listener wants a login
+     * @param context empty if the client does not use a JDK context, in which case the SASL check is skipped
      */
     public record Tls(Optional<SSLContext> context) {}
 
-    /** For a client that has these. */
     static ListenerCheck of(Optional<SslContext> tls, Optional<SaslLogin> login) {
         return new ListenerCheck(
                 tls.map(context -> new Tls(
@@ -52,7 +52,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
                 login.map(SaslLogin::mechanism));
     }
 
-    /** What a listener says to somebody who would log in. */
+    /** A listener's response to a SaslHandshake request. */
     private record Answer(Errors error, List<String> mechanisms) {
         boolean wantsLogin() {
             return error != Errors.ILLEGAL_SASL_STATE;
@@ -60,10 +60,10 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     }
 
     /**
-     * What does not fit, with the address and the setting that would.
+     * Probes a listener and describes any mismatch, including the address and the setting that would fix it.
      *
-     * @param timeout for each of at most three connections, and each answer
-     * @return empty when all fits, or when the listener does not let itself be asked
+     * @param timeout applies to each of up to three connections and to each response
+     * @return empty if the settings match or the listener cannot be probed
      */
     public Optional<AuthenticationException> mismatch(String host, int port, Duration timeout) {
         Listener listener = new Listener(host, port, Math.toIntExact(timeout.toMillis()));
@@ -71,16 +71,14 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
             Optional<Answer> answer = listener.ask(Optional.empty(), mechanism);
             if (answer.isEmpty() && listener.speaksTls()) {
                 return Optional.of(new SslAuthenticationException(
-                        listener + " speaks TLS, and this client does not: security.protocol must be "
-                                + (mechanism.isPresent() ? "SASL_SSL" : "SSL or SASL_SSL")));
+                        listener + " uses TLS, but this client does not: security.protocol must be " + (mechanism.isPresent() ? "SASL_SSL" : "SSL or SASL_SSL")));
             }
             return answer.flatMap(one -> login(listener, one));
         }
         if (!listener.speaksTls()) {
             return listener.ask(Optional.empty(), mechanism)
                     .map(answer -> new SslAuthenticationException(
-                            listener + " speaks no TLS, and this client does: security.protocol must be "
-                                    + (answer.wantsLogin() ? "SASL_PLAINTEXT" : "PLAINTEXT")));
+                            listener + " does not use TLS, but this client does: security.protocol must be " + (answer.wantsLogin() ? "SASL_PLAINTEXT" : "PLAINTEXT")));
         }
         return tls.get()
                 .context()
@@ -95,21 +93,20 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
         }
         if (mechanism.isPresent() && !answer.wantsLogin()) {
             return Optional.of(new IllegalSaslStateException(
-                    listener + " takes no logins, and this client has one: security.protocol must be " + suffix));
+                    listener + " does not use SASL, but this client does: security.protocol must be " + suffix));
         }
         return answer.error() == Errors.UNSUPPORTED_SASL_MECHANISM && mechanism.isPresent()
                 ? Optional.of(new UnsupportedSaslMechanismException(
-                        listener + " takes no login by " + mechanism.get() + ", only by one of " + answer.mechanisms()))
+                        listener + " does not support SASL mechanism " + mechanism.get() + "; use one of " + answer.mechanisms()))
                 : Optional.empty();
     }
 
-    /** For a client that has none. */
+    /** Returns the error for a client without SASL settings. */
     static AuthenticationException wantsLogin(String address, List<String> mechanisms, boolean tls) {
-        return new IllegalSaslStateException(address + " wants a login, by one of " + mechanisms
-                + ": security.protocol must be " + (tls ? "SASL_SSL" : "SASL_PLAINTEXT"));
+        return new IllegalSaslStateException(address + " requires SASL authentication with one of " + mechanisms + ": security.protocol must be " + (tls ? "SASL_SSL" : "SASL_PLAINTEXT"));
     }
 
-    /** One address, asked on a new connection each time. */
+    /** The address to probe. Each probe opens a new connection. */
     private record Listener(String host, int port, int timeoutMs) {
         private Socket connect() throws IOException {
             Socket socket = new Socket();
@@ -123,7 +120,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
             }
         }
 
-        /** Whether a greeting in TLS is answered in TLS, if only by a refusal. */
+        /** Returns whether the listener responds to a ClientHello with a TLS record, even an alert. */
         boolean speaksTls() {
             try (Socket socket = connect()) {
                 SSLEngine engine = SSLContext.getDefault().createSSLEngine(host, port);
@@ -138,7 +135,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
             }
         }
 
-        /** Begins a login; empty when there is no answer in Kafka's protocol. */
+        /** Sends a SaslHandshake request. Returns empty if the listener does not respond in the Kafka protocol. */
         Optional<Answer> ask(Optional<SSLContext> context, Optional<String> mechanism) {
             try (Socket socket = connect()) {
                 if (context.isEmpty()) {
@@ -167,7 +164,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int bytes = in.readInt();
             if (bytes < 0 || bytes > MAX_ANSWER_BYTES || in.readInt() != 0) {
-                throw new EOFException("no answer in Kafka's protocol");
+                throw new EOFException("the response is not in the Kafka protocol");
             }
             Errors error = Errors.forCode(in.readShort());
             List<String> mechanisms = new ArrayList<>();

@@ -21,12 +21,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Logs a connection in: SaslHandshake, then as many SaslAuthenticate as the mechanism has messages. Stateless. */
+/**
+ * Authenticates a connection with a SaslHandshake request followed by one SaslAuthenticate request per message of the
+ * mechanism. Stateless.
+ */
 public final class LoginExchange {
     private static final short HANDSHAKE_VERSION = 1;
     private static final short AUTHENTICATE_VERSION = 1;
 
-    /** A password may take milliseconds to hash. In order, so that the first of many logins is not as late as the last. */
+    /**
+     * Hashing a password can take milliseconds. Tasks run in order, so the first of many authentications does not
+     * finish as late as the last.
+     */
     private static final Executor HASHING = hashing();
 
     private LoginExchange() {}
@@ -44,21 +50,22 @@ public final class LoginExchange {
     }
 
     /**
-     * Logs in. Fails with Kafka's SaslAuthenticationException or UnsupportedSaslMechanismException where the broker refuses.
+     * Authenticates the connection. The future fails with a SaslAuthenticationException or an
+     * UnsupportedSaslMechanismException if the broker rejects it.
      *
-     * @param client speaks both requests
-     * @param timeout for each answer
+     * @param client must support both request types
+     * @param timeout applies to each response
      */
     public static CompletableFuture<Void> run(ProtocolClient client, SaslLogin login, String host, Duration timeout) {
         SaslHandshakeRequestData handshake = new SaslHandshakeRequestData().setMechanism(login.mechanism());
         return call(client, ApiKeys.SASL_HANDSHAKE, HANDSHAKE_VERSION, handshake, timeout, answer -> {
                     SaslHandshakeResponseData response = (SaslHandshakeResponseData) answer;
                     if (response.errorCode() == Errors.UNSUPPORTED_SASL_MECHANISM.code()) {
-                        throw new UnsupportedSaslMechanismException("the broker offers " + response.mechanisms());
+                        throw new UnsupportedSaslMechanismException("the broker supports only the SASL mechanisms " + response.mechanisms());
                     }
                     if (response.errorCode() == Errors.ILLEGAL_SASL_STATE.code()) {
                         throw new IllegalSaslStateException(
-                                "the listener takes no logins: security.protocol must be PLAINTEXT or SSL");
+                                "the listener does not use SASL: security.protocol must be PLAINTEXT or SSL");
                     }
                     Errors.forCode(response.errorCode()).maybeThrow();
                     return response;

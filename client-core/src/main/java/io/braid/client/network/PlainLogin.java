@@ -11,7 +11,7 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/** Name and password as they are (RFC 4616), by the JDK's own client. Immutable. */
+/** SASL/PLAIN authentication (RFC 4616) using the JDK's client. Immutable. */
 final class PlainLogin implements SaslLogin {
     private static final String MECHANISM = "PLAIN";
     private static final String PROTOCOL = "kafka";
@@ -34,7 +34,7 @@ final class PlainLogin implements SaslLogin {
         SaslClient client =
                 Sasl.createSaslClient(new String[] {MECHANISM}, null, PROTOCOL, host, Map.of(), this::answer);
         if (client == null) {
-            throw new SaslException("this Java has no SASL client for " + MECHANISM);
+            throw new SaslException("this JVM has no SASL client for " + MECHANISM);
         }
         return client;
     }

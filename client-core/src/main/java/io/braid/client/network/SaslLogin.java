@@ -3,19 +3,21 @@ package io.braid.client.network;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/** How a client proves who it is, by any mechanism that a {@link SaslClient} exists for. Thread-safe. */
+/**
+ * Authenticates a client with any mechanism for which a {@link SaslClient} exists. Implementations must be thread-safe.
+ */
 public interface SaslLogin {
-    /** The name of the mechanism, such as {@code PLAIN}. */
+    /** Returns the name of the mechanism, such as {@code PLAIN}. */
     String mechanism();
 
     /**
-     * A client for one connection; called on the event loop, must not block.
+     * Creates a SASL client for one connection. Called on a thread of the client library, and must not block.
      *
-     * @throws SaslException when it cannot be made: the connection then fails, and is tried again
+     * @throws SaslException if the SASL client cannot be created; the connection then fails and is retried
      */
     SaslClient newClient(String host) throws SaslException;
 
-    /** By name and password, which PLAIN sends as they are: only over TLS are they safe. */
+    /** Returns a SASL/PLAIN login. PLAIN sends the name and password in clear text, so use it only over TLS. */
     static SaslLogin plain(String name, String password) {
         return new PlainLogin(name, password);
     }

@@ -9,8 +9,9 @@ import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
 /**
- * Where tokens come from. Kafka's classes ask only addresses and files that are allowed for the whole JVM, against settings that come from
- * strangers; whoever runs a command has chosen them himself. For programs that are such a command. Stateless.
+ * Allows OAuth token sources in command-line programs. To guard against untrusted settings, Kafka's classes use only
+ * URLs and files that are on a JVM-wide allow list. The user of a command has chosen the settings, so they can be
+ * trusted. Stateless.
  */
 public final class TokenSources {
     private static final List<String> FILES = List.of(
@@ -20,7 +21,7 @@ public final class TokenSources {
 
     private TokenSources() {}
 
-    /** Allows the address and the files that the properties of a client name, for all of this process. */
+    /** Adds the URL and files in a client's properties to the JVM-wide allow lists. */
     public static void allow(Map<String, String> properties) {
         String url = properties.getOrDefault(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, "");
         allow(BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG, url);

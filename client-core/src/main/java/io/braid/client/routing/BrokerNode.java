@@ -3,9 +3,9 @@ package io.braid.client.routing;
 import java.util.Objects;
 
 /**
- * Where a broker is reached. Immutable.
+ * The id and address of a broker. Immutable.
  *
- * @param rack "" when it names none
+ * @param rack the broker's rack, or the empty string if it has none
  */
 public record BrokerNode(int id, String host, int port, String rack) {
     public BrokerNode {
@@ -13,7 +13,7 @@ public record BrokerNode(int id, String host, int port, String rack) {
         Objects.requireNonNull(rack, "rack");
     }
 
-    /** {@code host:port}. */
+    /** Returns {@code host:port}. */
     public String address() {
         return host + ":" + port;
     }

@@ -3,14 +3,18 @@ package io.braid.client.routing;
 import java.util.Arrays;
 import org.apache.kafka.common.Uuid;
 
-/** A topic of a Kafka cluster: leader and leader epoch of each partition, 8 bytes for both. Immutable. */
+/**
+ * A topic in a Kafka cluster, with the leader and leader epoch of each partition (8 bytes per partition). Immutable.
+ */
 public final class ListedTopic extends TopicRoute {
     private final int[] leaders;
     private final int[] epochs;
 
     /**
-     * @param leaders broker ids by partition, {@link ShardTable#NONE} where there is none; given up by the caller
-     * @param epochs leader epochs by partition, -1 where they are not known; given up by the caller
+     * Takes ownership of both arrays.
+     *
+     * @param leaders the leader of each partition, or {@link ShardTable#NONE}
+     * @param epochs the leader epoch of each partition, or -1 if unknown
      */
     public ListedTopic(String name, Uuid id, int[] leaders, int[] epochs) {
         super(name, id, leaders.length);
@@ -21,7 +25,10 @@ public final class ListedTopic extends TopicRoute {
         this.epochs = epochs;
     }
 
-    /** This topic, but with what an earlier table knows of newer leader epochs: Metadata may come from a broker behind. */
+    /**
+     * Returns this topic, but keeps any newer leader epochs from the previous table, because Metadata may come from a
+     * lagging broker.
+     */
     ListedTopic notOlderThan(TopicRoute before) {
         if (!(before instanceof ListedTopic listed) || !before.id().equals(id())) {
             return this;
@@ -37,7 +44,7 @@ public final class ListedTopic extends TopicRoute {
         return merged;
     }
 
-    /** This topic with a newer leader of one partition; itself when that is no news. */
+    /** Returns this topic with a new leader for one partition, or this instance if the epoch is not newer. */
     ListedTopic with(int partition, int leader, int leaderEpoch) {
         if (partition >= leaders.length || leaderEpoch <= epochs[partition]) {
             return this;

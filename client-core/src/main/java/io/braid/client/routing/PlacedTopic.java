@@ -3,31 +3,34 @@ package io.braid.client.routing;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** A topic of a Braid cluster: the rules that say which shard a partition is in, whatever their number. Immutable. */
+/** A topic in a Braid cluster, with the placement rules that map any number of partitions to shards. Immutable. */
 public final class PlacedTopic extends TopicRoute {
     private static final int INTS = 5;
 
-    private final int[] rules; // from, pool, first, stride, modulus; in order of `from`
+    private final int[] rules; // from, pool, first, stride, modulus; sorted by from
 
     /**
-     * The shard of the partitions from {@code from} on: {@code pool[(first + (p - from) * stride) mod modulus]}.
+     * Maps each partition {@code p >= from} to the shard {@code pool[(first + (p - from) * stride) mod modulus]}.
      *
-     * @param first below the modulus
+     * @param first must be less than the modulus
      */
     public record Rule(int from, int pool, int first, int stride, int modulus) {
         public Rule {
             if (from < 0 || pool < 0 || modulus < 1 || first < 0 || first >= modulus || stride < 1) {
-                throw new IllegalArgumentException("no such placement: from=" + from + " pool=" + pool + " first="
-                        + first + " stride=" + stride + " modulus=" + modulus);
+                throw new IllegalArgumentException("invalid placement: from=" + from + " pool=" + pool + " first=" + first + " stride=" + stride + " modulus=" + modulus);
             }
         }
     }
 
-    /** @param rules in order of their first partitions, the first at 0 */
+    /**
+     * Creates a topic from its placement rules.
+     *
+     * @param rules sorted by first partition, starting at 0
+     */
     public PlacedTopic(String name, Uuid id, int partitionCount, List<Rule> rules) {
         super(name, id, partitionCount);
         if (rules.isEmpty() || rules.get(0).from() != 0) {
-            throw new IllegalArgumentException("the placements of topic " + name + " do not begin at partition 0");
+            throw new IllegalArgumentException("the placements of topic " + name + " do not start at partition 0");
         }
         this.rules = new int[rules.size() * INTS];
         int at = 0;
@@ -45,7 +48,7 @@ public final class PlacedTopic extends TopicRoute {
         }
     }
 
-    /** Pool id x 65,536 + index in the pool. */
+    /** Returns the shard id: pool id x 65,536 + index in the pool. */
     public int shardOf(int partition) {
         int at = rules.length - INTS;
         while (rules[at] > partition) {
@@ -67,6 +70,6 @@ public final class PlacedTopic extends TopicRoute {
 
     @Override
     boolean incomplete(ShardTable shards) {
-        return false; // the watch tells when that changes
+        return false; // the watch reports leader changes
     }
 }

@@ -9,16 +9,16 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Turns answers of brokers into changes of a {@link RoutingTable}. Stateless. */
+/** Applies broker responses to a {@link RoutingTable}. Stateless. */
 public final class RoutingNews {
     private RoutingNews() {}
 
-    /** What a watch answered without an error. */
+    /** Applies a successful watch response. */
     public static RoutingTable apply(RoutingTable table, MetadataWatchResponse response) {
         return table.with(delta(response));
     }
 
-    /** What a watch answered that asked for some topics alone. */
+    /** Applies a watch response that covers only some topics. */
     public static RoutingTable introduce(RoutingTable table, MetadataWatchResponse response) {
         return table.withTopics(delta(response));
     }
@@ -54,7 +54,7 @@ public final class RoutingNews {
                 gone);
     }
 
-    /** What a Metadata request answered. Topics with passing errors stay as they were. */
+    /** Applies a Metadata response. Topics with retriable errors are left unchanged. */
     public static RoutingTable apply(RoutingTable table, MetadataResponseData response) {
         List<BrokerNode> brokers = response.brokers().stream()
                 .map(b -> new BrokerNode(b.nodeId(), b.host(), b.port(), b.rack() == null ? "" : b.rack()))
@@ -84,7 +84,7 @@ public final class RoutingNews {
         Arrays.fill(leaders, ShardTable.NONE);
         Arrays.fill(epochs, -1);
         for (MetadataResponsePartition partition : topic.partitions()) {
-            // With an error beside it, a leader that is named cannot be reached.
+            // A leader that is listed with an error is unreachable.
             leaders[partition.partitionIndex()] =
                     partition.errorCode() == Errors.NONE.code() ? partition.leaderId() : ShardTable.NONE;
             epochs[partition.partitionIndex()] = partition.leaderEpoch();

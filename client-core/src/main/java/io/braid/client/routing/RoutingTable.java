@@ -14,10 +14,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The map of a cluster as a client needs it: brokers, and for the topics in use who leads their partitions. Immutable.
+ * A client's snapshot of the cluster: the brokers, and the partition leaders of the topics in use. Immutable.
  *
- * <p>On a Braid cluster a topic is its placement rule and all topics share the shard table, so that a topic of a million
- * partitions takes some hundred bytes. A new table shares with the one before it what did not change. The version is then the metadata version (which never goes back), else 0.
+ * <p>On a Braid cluster, a topic is stored as its placement rules and all topics share one shard table, so a topic with
+ * a million partitions takes a few hundred bytes. A new table shares all unchanged data with its predecessor. The
+ * version is the metadata version on Braid, which never decreases, and 0 on Kafka.
  */
 public final class RoutingTable {
     public static final RoutingTable EMPTY =
@@ -46,22 +47,22 @@ public final class RoutingTable {
         return version;
     }
 
-    /** "" until a broker has told it. */
+    /** Returns the cluster id, or the empty string until a broker has reported it. */
     public String clusterId() {
         return clusterId;
     }
 
-    /** The brokers that are alive, by id. */
+    /** Returns the live brokers by id. */
     public Map<Integer, BrokerNode> brokers() {
         return brokers;
     }
 
-    /** The topic, if it is in use and exists as far as is known. */
+    /** Returns the topic if it is in use and known to exist. */
     public Optional<TopicRoute> topic(String name) {
         return Optional.ofNullable(topics.get(name));
     }
 
-    /** Their names: a copy. */
+    /** Returns a copy of the topic names. */
     public Set<String> topics() {
         Set<String> names = new HashSet<>();
         topics.forEach(topic -> names.add(topic.name()));
@@ -72,53 +73,53 @@ public final class RoutingTable {
         return topics.size();
     }
 
-    /** In no particular order. */
+    /** Visits all topics in no particular order. */
     public void forEachTopic(Consumer<TopicRoute> action) {
         topics.forEach(action);
     }
 
     /**
-     * The topics that are others than in an earlier table: {@code action(before, now)}, with null where there is none. Costs what
-     * has changed, not what there is.
+     * Calls {@code action(before, now)} for each topic that differs from an earlier table, passing null for a topic
+     * that is absent. The cost is proportional to the number of changes.
      */
     public void forEachChange(RoutingTable before, BiConsumer<TopicRoute, TopicRoute> action) {
         topics.difference(before.topics, action);
     }
 
-    /** Whether no shard has another leader than in that table; topics may be others all the same. */
+    /** Returns true only if all shards have the same leaders in both tables. The topics may still differ. */
     public boolean sharesLeadersWith(RoutingTable other) {
         return shards == other.shards;
     }
 
-    /** The broker that leads a partition, or {@link ShardTable#NONE}. */
+    /** Returns the id of a partition's leader, or {@link ShardTable#NONE}. */
     public int leader(TopicRoute topic, int partition) {
         return topic.leader(Objects.checkIndex(partition, topic.partitionCount()), shards);
     }
 
-    /** The epoch of that leader, or -1 when it is not known. */
+    /** Returns a partition's leader epoch, or -1 if it is unknown. */
     public int leaderEpoch(TopicRoute topic, int partition) {
         return topic.leaderEpoch(Objects.checkIndex(partition, topic.partitionCount()), shards);
     }
 
-    /** Whether {@link #incomplete(TopicRoute)} holds for any topic. Checks every topic. */
+    /** Returns whether {@link #incomplete(TopicRoute)} holds for any topic. Checks every topic. */
     public boolean incomplete() {
         return topics().stream().anyMatch(name -> incomplete(topics.get(name)));
     }
 
-    /** Whether a topic has partitions without a known leader of which nobody will tell by himself. */
+    /** Returns whether a topic has a partition without a known leader that only a Metadata request can resolve. */
     public boolean incomplete(TopicRoute topic) {
         return topic.incomplete(shards);
     }
 
-    // ---- news
+    // ---- updates
 
     /**
-     * What a watch tells.
+     * An update from the metadata watch.
      *
-     * @param full whether the brokers are all that there are
-     * @param brokers that are alive; if not {@code full}, those that are new or changed
-     * @param brokersGone ids of brokers that are not alive any more
-     * @param gone topics that do not exist (any more)
+     * @param full whether {@code brokers} is the complete list
+     * @param brokers the live brokers; only new or changed ones unless {@code full} is set
+     * @param brokersGone the ids of brokers that are no longer alive
+     * @param gone the topics that do not exist or were deleted
      */
     public record Delta(
             long version,
@@ -129,7 +130,7 @@ public final class RoutingTable {
             Collection<ShardTable.Entry> shards,
             Collection<PlacedTopic> topics,
             Collection<String> gone) {
-        /** News by which no broker goes. */
+        /** Creates an update that removes no brokers. */
         public Delta(
                 long version,
                 boolean full,
@@ -142,7 +143,7 @@ public final class RoutingTable {
         }
     }
 
-    /** The table after a watch's news; the table itself when they are older than it. */
+    /** Returns the table after an update from the watch, or this table if the update is older. */
     public RoutingTable with(Delta delta) {
         if (delta.version() < version) {
             return this;
@@ -150,7 +151,10 @@ public final class RoutingTable {
         return after(delta, delta.version());
     }
 
-    /** The table with what was told of some topics alone: of the others it knows no more than before, so it keeps its version. */
+    /**
+     * Returns the table after an update that covers only some topics. The version is unchanged, because the other
+     * topics were not updated.
+     */
     public RoutingTable withTopics(Delta delta) {
         return after(delta, version);
     }
@@ -160,7 +164,7 @@ public final class RoutingTable {
                 newVersion,
                 delta.clusterId(),
                 brokersAfter(delta),
-                shards.with(delta.shards()), // epochs tell what is newer
+                shards.with(delta.shards()), // leader epochs determine which entry is newer
                 changed(delta.topics(), delta.gone()));
     }
 
@@ -187,9 +191,9 @@ public final class RoutingTable {
     }
 
     /**
-     * What a Metadata answer tells: of the topics in it everything, of others nothing.
+     * Returns the table after a Metadata response, which replaces the listed topics and leaves the others unchanged.
      *
-     * @param gone topics that it says do not exist
+     * @param gone the topics that the response reports as nonexistent
      */
     public RoutingTable with(
             String newClusterId, Collection<BrokerNode> newBrokers, List<ListedTopic> listed, Collection<String> gone) {
@@ -201,7 +205,10 @@ public final class RoutingTable {
         return new RoutingTable(version, newClusterId, byId(newBrokers), shards, changed(newest, gone));
     }
 
-    /** What an error told of one partition's leader (KIP-951). Heals all partitions of the shard where there are shards. */
+    /**
+     * Returns the table after a leader hint in an error response (KIP-951). On Braid, the hint applies to all
+     * partitions of the shard.
+     */
     public RoutingTable withLeader(String topic, int partition, int leader, int leaderEpoch) {
         TopicRoute route = topics.get(topic);
         if (route == null || partition < 0 || partition >= route.partitionCount() || leader < 0) {
@@ -216,7 +223,7 @@ public final class RoutingTable {
         return new RoutingTable(version, clusterId, brokers, shards, changed(List.of(healed), List.of()));
     }
 
-    /** With brokers that an error named beside a leader. */
+    /** Returns the table with the broker endpoints that accompanied a leader hint. */
     public RoutingTable withBrokers(Collection<BrokerNode> named) {
         if (brokers.values().containsAll(named)) {
             return this;
@@ -231,7 +238,7 @@ public final class RoutingTable {
         return without(topics().stream().filter(name -> !inUse.contains(name)).toList());
     }
 
-    /** Without these topics; the table itself when it has none of them. */
+    /** Returns a table without the given topics, or this table if it has none of them. */
     public RoutingTable without(Collection<String> names) {
         HashTrie<String, TopicRoute> fewer = changed(List.of(), names);
         return fewer == topics ? this : new RoutingTable(version, clusterId, brokers, shards, fewer);

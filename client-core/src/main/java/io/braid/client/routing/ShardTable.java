@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * Who leads each shard, of those that matter to the topics in use: 8 bytes a shard, in pages, of which there are those that
- * hold a known shard. Immutable; a table with news shares the pages in which nothing changed.
+ * The leaders of the shards that hold the topics in use. Each shard takes 8 bytes, and only pages that contain a known
+ * shard are allocated. Immutable; an updated table shares the unchanged pages.
  *
- * <p>A leader epoch never goes back: older news of a shard changes nothing.
+ * <p>A leader epoch never decreases, so an update with an older epoch is ignored.
  */
 public final class ShardTable {
-    /** No broker, or a shard that is not known. */
+    /** Indicates that a shard has no leader or is unknown. */
     public static final int NONE = -1;
 
     static final ShardTable EMPTY = new ShardTable(new int[0], new long[0][][]);
@@ -22,7 +22,10 @@ public final class ShardTable {
     private static final long UNKNOWN = -1;
 
     private final int[] pools; // ids, ascending
-    /** By place in `pools`, by page, by index in the page: leader above, epoch below. A page may be missing, or be short. */
+    /**
+     * Indexed by position in {@code pools}, page, and index in the page. Each value has the leader in its upper half
+     * and the epoch in its lower half. A page may be missing or short.
+     */
     private final long[][][] pages;
 
     private ShardTable(int[] pools, long[][][] pages) {
@@ -38,12 +41,12 @@ public final class ShardTable {
      */
     public record Entry(int shard, int leader, int leaderEpoch) {}
 
-    /** Broker id, or {@link #NONE}. */
+    /** Returns the leader's broker id, or {@link #NONE}. */
     public int leader(int shard) {
         return (int) (value(shard) >> 32);
     }
 
-    /** {@link #NONE} for a shard that is not known. */
+    /** Returns the leader epoch, or {@link #NONE} if the shard is unknown. */
     public int leaderEpoch(int shard) {
         return (int) value(shard);
     }
@@ -59,7 +62,7 @@ public final class ShardTable {
         return values == null || index >= values.length ? UNKNOWN : values[index];
     }
 
-    /** This table with news; the table itself when there is nothing new in it. */
+    /** Returns the updated table, or this table if nothing changes. */
     public ShardTable with(Collection<Entry> news) {
         Edit edit = new Edit(this);
         for (Entry entry : news) {
@@ -73,7 +76,7 @@ public final class ShardTable {
         return edit.table;
     }
 
-    /** A table that is being made from another: what it copied is changed in place. */
+    /** A copy-on-write edit of a table. Parts that were already copied are modified in place. */
     private static final class Edit {
         private final ShardTable from;
         private ShardTable table;
@@ -96,7 +99,7 @@ public final class ShardTable {
             of[page][index] = ((long) entry.leader() << 32) | (entry.leaderEpoch() & 0xffffffffL);
         }
 
-        /** The place of a pool in the table, which is a copy from here on. */
+        /** Copies the pool if necessary and returns its position in the table. */
         private int own(int id) {
             if (table == from) {
                 table = new ShardTable(from.pools, from.pages.clone());
@@ -117,7 +120,7 @@ public final class ShardTable {
             return of == null || page >= of.length ? null : of[page];
         }
 
-        /** A page that may be written and has room for the index. */
+        /** Returns a writable page that is large enough for the index. */
         private static long[] own(long[] page, long[] original, int index) {
             int had = page == null ? 0 : page.length;
             if (index < had) {

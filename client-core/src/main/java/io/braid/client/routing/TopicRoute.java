@@ -3,7 +3,10 @@ package io.braid.client.routing;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
-/** Where the partitions of a topic are: by rule ({@link PlacedTopic}) or one by one ({@link ListedTopic}). Immutable. */
+/**
+ * Routing information for the partitions of a topic, either as placement rules ({@link PlacedTopic}) or per partition
+ * ({@link ListedTopic}). Immutable.
+ */
 public abstract class TopicRoute {
     private final String name;
     private final Uuid id;
@@ -11,7 +14,7 @@ public abstract class TopicRoute {
 
     TopicRoute(String name, Uuid id, int partitionCount) {
         if (partitionCount < 1) {
-            throw new IllegalArgumentException("topic " + name + " with " + partitionCount + " partitions");
+            throw new IllegalArgumentException("topic " + name + " must have at least one partition, but has " + partitionCount);
         }
         this.name = Objects.requireNonNull(name, "name");
         this.id = Objects.requireNonNull(id, "id");
@@ -22,7 +25,7 @@ public abstract class TopicRoute {
         return name;
     }
 
-    /** {@link Uuid#ZERO_UUID} from a broker that knows no ids. */
+    /** Returns the topic id, or {@link Uuid#ZERO_UUID} if the broker does not support topic ids. */
     public final Uuid id() {
         return id;
     }
@@ -35,6 +38,6 @@ public abstract class TopicRoute {
 
     abstract int leaderEpoch(int partition, ShardTable shards);
 
-    /** Whether some partition has no leader as far as is known, which a Metadata request may mend. */
+    /** Returns whether a partition has no known leader, which a Metadata request may resolve. */
     abstract boolean incomplete(ShardTable shards);
 }

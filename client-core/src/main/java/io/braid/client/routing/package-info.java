@@ -1,6 +1,6 @@
 /**
- * Which broker leads which partition: immutable tables, and how news change them. Read {@link
- * io.braid.client.routing.RoutingTable} first. Pure: no clock, thread or socket.
+ * Immutable tables that map partitions to leaders, and the updates to them. Read
+ * {@link io.braid.client.routing.RoutingTable} first. This package uses no clock, thread or socket.
  */
 @Internal(except = {BrokerNode.class, RoutingTable.class, TopicRoute.class})
 package io.braid.client.routing;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class BackoffTest {
     @Test
-    void pausesDoubleUpToTheirLimitAndBeginAgain() {
+    void backoffDoublesUpToItsLimitAndResets() {
         Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(35), () -> 0.5);
 
         assertThat(backoff.nextNs()).isEqualTo(10_000_000);
@@ -19,7 +19,7 @@ class BackoffTest {
     }
 
     @Test
-    void pausesAreSpreadByAFifth() {
+    void backoffHasTwentyPercentJitter() {
         assertThat(new Backoff(Duration.ofMillis(10), Duration.ofMillis(10), () -> 0.0).nextNs())
                 .isEqualTo(8_000_000);
         assertThat(new Backoff(Duration.ofMillis(10), Duration.ofMillis(10), () -> 0.999999).nextNs())

@@ -23,7 +23,7 @@ class BrokerLinkTest {
     private static final int LINKS = 50;
 
     @Test
-    void aListenerThatHangsUpOnManyIsAskedOnceWhatIsWrong() throws Exception {
+    void listenerThatDisconnectsManyLinksIsProbedOnce() throws Exception {
         AtomicInteger accepted = new AtomicInteger();
         CountDownLatch down = new CountDownLatch(LINKS);
         try (ServerSocket server = new ServerSocket(0, LINKS, InetAddress.getLoopbackAddress());
@@ -54,7 +54,7 @@ class BrokerLinkTest {
         }
     }
 
-    /** On all links at the same time, and on whoever comes later at once. */
+    /** Disconnects all links together, and later connections immediately. */
     private static void hangUp(ServerSocket server, AtomicInteger accepted) {
         List<Socket> first = new ArrayList<>();
         try {
@@ -76,7 +76,7 @@ class BrokerLinkTest {
     }
 
     @Test
-    void aBrokerThatWasTooSlowHasMoreTime() {
+    void slowBrokerGetsLongerConnectTimeout() {
         try (EventLoops loops = EventLoops.own()) {
             Connector connector = new Connector(
                     ClientConfig.builder("127.0.0.1:1")

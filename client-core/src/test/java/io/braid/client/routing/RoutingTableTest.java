@@ -38,7 +38,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void placesByTheRule() {
+    void mapsPartitionsToShardsByPlacementRule() {
         PlacedTopic topic = new PlacedTopic(
                 "t", ID, 100, List.of(new PlacedTopic.Rule(0, 2, 5, 7, 16), new PlacedTopic.Rule(40, 3, 1, 1, 4)));
 
@@ -50,13 +50,13 @@ class RoutingTableTest {
     }
 
     @Test
-    void aHintHealsTheWholeShardAndNothingOlderDoes() {
+    void leaderHintUpdatesWholeShardAndOlderEpochsAreIgnored() {
         RoutingTable table = RoutingTable.EMPTY.with(delta(10, true, sixteen(1, 4), millions()));
         TopicRoute topic = table.topic("big").orElseThrow();
 
         RoutingTable healed = table.withLeader("big", 16, 2, 5);
 
-        assertThat(healed.leader(topic, 0)).as("of the same shard").isEqualTo(2);
+        assertThat(healed.leader(topic, 0)).as("a partition of the same shard").isEqualTo(2);
         assertThat(healed.leaderEpoch(topic, 16)).isEqualTo(5);
         assertThat(healed.leader(topic, 1)).isEqualTo(1);
         assertThat(healed.withLeader("big", 16, 1, 4).leader(topic, 16)).isEqualTo(2);
@@ -80,7 +80,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void brokersComeAndGoOneByOne() {
+    void brokersAreAddedAndRemovedIncrementally() {
         RoutingTable table = RoutingTable.EMPTY.with(delta(10, true, sixteen(1, 4), millions()));
 
         RoutingTable later = table.with(new RoutingTable.Delta(
@@ -98,7 +98,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void aTableIsWhatTheNewestNewsOfEachShardSay() {
+    void tableReflectsNewestUpdateOfEachShard() {
         Random random = new Random(7);
         Map<Integer, ShardTable.Entry> expected = new HashMap<>();
         ShardTable table = ShardTable.EMPTY;
@@ -128,7 +128,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void aFewShardsOfAFullPoolTakeWhatTheyNeed() {
+    void sparseShardsOfLargePoolUseLittleMemory() {
         List<ShardTable.Entry> shards = IntStream.range(60_000, 60_500)
                 .mapToObj(i -> new ShardTable.Entry(i, 1, 4))
                 .toList();
@@ -152,23 +152,23 @@ class RoutingTableTest {
     }
 
     @Test
-    void topicsThatAreReleasedAreNotInTheTable() {
+    void releasedTopicsAreRemoved() {
         RoutingTable table = RoutingTable.EMPTY.with(delta(10, true, sixteen(1, 4), millions()));
 
         assertThat(table.without(Set.of("big")).topics()).isEmpty();
         assertThat(table.without(Set.of("other"))).isSameAs(table);
     }
 
-    /** The producer looks at what changed, whatever number of topics there is. */
+    /** The producer processes only the changes, regardless of the number of topics. */
     @Test
-    void aTableTellsWhatIsOtherThanInAnEarlierOne() {
+    void reportsChangesSinceEarlierTable() {
         RoutingTable before = RoutingTable.EMPTY.with(delta(10, true, sixteen(1, 4), millions()));
         PlacedTopic small = new PlacedTopic("small", ID, 1, List.of(new PlacedTopic.Rule(0, 2, 5, 7, 16)));
 
         RoutingTable now = before.withTopics(delta(12, false, sixteen(1, 4), small));
 
         assertThat(changes(before, now)).containsExactly("small");
-        assertThat(now.version()).as("what it knows of the others").isEqualTo(10);
+        assertThat(now.version()).as("the version of the other topics").isEqualTo(10);
         assertThat(now.sharesLeadersWith(before)).isTrue();
         assertThat(now.with(delta(13, false, sixteen(2, 5), null)).sharesLeadersWith(before))
                 .isFalse();
@@ -182,7 +182,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void metadataFromABrokerThatIsBehindDoesNotBringAnOlderLeader() {
+    void staleMetadataDoesNotRestoreOlderLeader() {
         List<BrokerNode> brokers = List.of(new BrokerNode(1, "a", 1, ""), new BrokerNode(2, "b", 1, ""));
         RoutingTable table = RoutingTable.EMPTY.with(
                 "cluster", brokers, List.of(new ListedTopic("t", ID, new int[] {1, 1}, new int[] {7, 3})), List.of());

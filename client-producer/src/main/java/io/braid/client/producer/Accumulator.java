@@ -15,16 +15,18 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What is sent next, to whom, in which order, and what becomes of it. Pure: it knows no clock, thread or socket; time comes
- * in, batches and outcomes go out. Guarded by the producer's lock.
+ * Batches records and decides which batches are sent next, to which broker and in which order, and how they complete.
+ * It uses no clock, thread or socket: the caller passes in the time and collects batches and results. Guarded by the
+ * producer's lock.
  *
- * <p><b>Memory.</b> Records are written, in their final form, into chunks that all partitions of a broker share. A partition
- * with one record takes that record's bytes and a header; one with many gets longer and longer runs.
+ * <p><b>Memory.</b> Records are written in their final format into chunks that all partitions of a broker share. A
+ * partition with one record uses only that record's bytes plus a header; a partition with many gets progressively
+ * longer runs.
  *
- * <p><b>Order.</b> Batches of a partition carry consecutive sequence numbers, given out when they are first sent, and are never
- * sent past one another (see {@link PartitionState}). A batch keeps its number through all attempts, so that a broker
- * recognises what it has. When a broker says that a batch is not next, and none before it is on its way, the batch cannot have
- * been appended: the producer then goes to the next epoch, where the partition begins at 0 (KIP-360).
+ * <p><b>Ordering.</b> The batches of a partition get consecutive sequence numbers when they are first sent, and never
+ * overtake one another (see {@link PartitionState}). A batch keeps its sequence number across retries, so the broker
+ * can detect duplicates. If the broker reports a batch as out of order and no earlier batch is in flight, the batch
+ * cannot have been appended. The producer then bumps its epoch and restarts the partition's sequence at 0 (KIP-360).
  */
 final class Accumulator {
 
@@ -44,7 +46,7 @@ final class Accumulator {
     private int waiters;
     private long drains;
 
-    /** @param random a random number from 0 to below its argument */
+    /** @param random returns a random number from 0 (inclusive) to its argument (exclusive) */
     Accumulator(AccumulatorSettings settings, BufferPool pool, IntUnaryOperator random) {
         this.random = random;
         this.settings = settings;
@@ -56,15 +58,15 @@ final class Accumulator {
         this.pauses = new Pauses(settings, random);
     }
 
-    // ---- records in
+    // ---- appending
 
-    /** What became of an append. */
+    /** The result of an append. */
     enum Appended {
-        /** Nothing needs to be done. */
+        /** The record was appended, and no action is needed. */
         DONE,
-        /** There is something to send that nobody knows of. */
+        /** The record was appended, and the sender must be woken. */
         SEND,
-        /** There is no memory: nothing was written. */
+        /** Memory is exhausted, and nothing was appended. */
         NO_MEMORY
     }
 
@@ -76,12 +78,12 @@ final class Accumulator {
     }
 
     /**
-     * Writes a record.
+     * Appends a record.
      *
-     * @param partition or {@link Partitioner#STICKY}
-     * @param listener told how it ends, or null
-     * @param clock in nanoseconds; asked when a batch begins
-     * @throws RuntimeException when records are taken in transactions only, and none is open that takes more
+     * @param partition the partition, or {@link Partitioner#STICKY}
+     * @param listener the callback for the result, or null
+     * @param clock supplies nanoseconds; read when a batch is started
+     * @throws RuntimeException if the producer is transactional and no open transaction accepts records
      */
     Appended append(
             TopicState topic,
@@ -98,34 +100,34 @@ final class Accumulator {
     }
 
     /**
-     * Writes records of one partition into a batch of their own, which is appended only where the partition ends at an offset: all of them, or none when there
-     * is no memory.
+     * Appends records of one partition as a separate, conditional batch that requires the given end offset. Appends all
+     * of them, or none if memory is exhausted.
      */
     Appended appendAt(long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
         pending.gate.check();
         return appender.appendAt(end, records, clock);
     }
 
-    // ---- batches out
+    // ---- draining
 
-    /** A copy. */
+    /** Returns a snapshot of all lanes. */
     List<Lane> lanes() {
         return lanes.all();
     }
 
-    /** Whether there are batches whose leader is not known. */
+    /** Returns whether any batch has no known leader. */
     boolean hasHomeless() {
         return lanes.hasHomeless();
     }
 
-    /** Whether there is anything that is not acknowledged. */
+    /** Returns whether any batch is unacknowledged. */
     boolean hasUnfinished() {
         return !batches.isEmpty();
     }
 
     /**
-     * The batches of the next request to a broker, one for each of some partitions; they are in flight from then on. None when
-     * nothing is to be sent now.
+     * Returns the batches for the next request to a broker, at most one per partition, and marks them as in flight.
+     * Returns an empty list if nothing is ready.
      */
     List<Batch> drain(Lane lane, long nowNs) {
         if (identity.equals(ProducerIdentity.NONE)
@@ -142,7 +144,7 @@ final class Accumulator {
         for (int left = lane.ready.size(); left > 0; left--) {
             PartitionState state = lane.ready.pollFirst();
             if (state.lane != lane) {
-                continue; // moved on, and listed there
+                continue; // the partition has moved to another lane and is listed there
             }
             state.listed = false;
             if (!state.hasQueued() || state.blocked() || state.delayed || state.drainedBy == drain) {
@@ -170,7 +172,7 @@ final class Accumulator {
     private void send(PartitionState state, Batch batch) {
         if (!batch.sequenced()) {
             if (state.inFlight == 0 && !state.identity.equals(identity)) {
-                // Nothing of an earlier epoch is left: the partition goes on in the present one.
+                // No batch from an earlier epoch remains, so the partition continues in the current epoch.
                 state.identity = identity;
                 state.nextSequence = state.topic.sequences.get(state.partition);
                 state.lastAcknowledged = -1;
@@ -186,7 +188,7 @@ final class Accumulator {
         state.sentTo = state.lane;
     }
 
-    /** Closes the open batches whose time has come, at most a request full of them at once. */
+    /** Closes the open batches that are due, up to one request's worth at a time. */
     private void closeDue(Lane lane, long nowNs) {
         boolean idle = settings.adaptive() && lane.requestsInFlight == 0;
         boolean full = lane.openBytes >= settings.requestBytes();
@@ -200,7 +202,7 @@ final class Accumulator {
                     || batch.id <= flushTarget
                     || nowNs - batch.createdNs >= settings.lingerNs();
             if (!due) {
-                break; // the others are younger
+                break; // the remaining batches are younger
             }
             if (!batch.partition.blocked() && !batch.partition.hasQueued() && !batch.partition.delayed) {
                 closed += batch.bytes;
@@ -210,12 +212,12 @@ final class Accumulator {
         }
     }
 
-    /** A request to the broker was answered, or is lost. */
+    /** Called when a request to the broker completes or is lost. */
     void requestDone(Lane lane) {
         lane.requestsInFlight--;
     }
 
-    /** When something becomes due by itself, in nanoseconds from now; Long.MAX_VALUE for never. */
+    /** Returns the nanoseconds until the next deadline, or Long.MAX_VALUE if there is none. */
     long nextInNs(long nowNs) {
         Batch untold = batches.oldestUntold();
         long next = untold == null ? Long.MAX_VALUE : untold.createdNs + settings.deliveryNs() - nowNs;
@@ -224,7 +226,7 @@ final class Accumulator {
         return Math.max(0, next);
     }
 
-    /** Lets partitions go on whose pause is over. */
+    /** Resumes the partitions whose backoff has expired. */
     void wakeDelayed(long nowNs) {
         PartitionState state;
         while ((state = pauses.takeOver(nowNs)) != null) {
@@ -232,7 +234,7 @@ final class Accumulator {
         }
     }
 
-    // ---- outcomes
+    // ---- results
 
     void succeeded(Batch batch, long baseOffset, long logAppendTimeMs, long nowNs) {
         PartitionState state = returned(batch);
@@ -246,12 +248,12 @@ final class Accumulator {
         settle(state, nowNs);
     }
 
-    /** What a broker answered that is no success. */
+    /** Handles an error response for a batch. */
     void failed(Batch batch, Errors error, String message, long nowNs) {
         PartitionState state = returned(batch);
         RuntimeException failure = message == null ? error.exception() : error.exception(message);
         batch.lastError = failure;
-        if (batch.told) { // it expired on its way
+        if (batch.told) { // the batch expired in flight
             pending.release(batch);
             settle(state, nowNs);
             return;
@@ -266,9 +268,8 @@ final class Accumulator {
             case RETRY -> retryOrFail(state, batch);
             case NOT_NEXT -> {
                 if (state.lastAcknowledged >= 0 && Sequences.before(batch.sequence, state.lastAcknowledged)) {
-                    // What comes after it is there, and there are no gaps: an earlier attempt was appended, too long
-                    // ago for
-                    // the broker to recognise this one.
+                    // A later batch was acknowledged and sequences have no gaps, so an earlier attempt was appended,
+                    // too long ago for the broker to detect the duplicate.
                     tell(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
                     pending.release(batch);
                 } else {
@@ -280,7 +281,7 @@ final class Accumulator {
             case FAIL -> {
                 boolean lastSent = Sequences.next(batch.sequence, batch.count) == state.nextSequence;
                 if (batch.attempts == 1 && lastSent && state.inFlight == 0 && state.retries == null) {
-                    state.nextSequence = batch.sequence; // it was never appended, and nothing came after it
+                    state.nextSequence = batch.sequence; // the batch was never appended, and no later batch was sent
                 }
                 tell(batch, -1, -1, failure);
                 pending.release(batch);
@@ -290,7 +291,8 @@ final class Accumulator {
     }
 
     /**
-     * The partition ends elsewhere than the batch wants. No attempt was appended: the broker would know it by its sequence, which is left to the next batch.
+     * Fails a conditional batch whose partition ends at another offset. No attempt was appended, because the broker
+     * would have recognized its sequence number. The next batch reuses that number.
      */
     void endsElsewhere(Batch batch, long end, long nowNs) {
         PartitionState state = returned(batch);
@@ -303,7 +305,7 @@ final class Accumulator {
         settle(state, nowNs);
     }
 
-    /** The connection was lost, or the answer did not come: whether the broker has the batch is not known. */
+    /** Handles a lost connection or a missing response. The broker may or may not have appended the batch. */
     void lost(Batch batch, RuntimeException cause, long nowNs) {
         PartitionState state = returned(batch);
         batch.lastError = cause;
@@ -326,7 +328,7 @@ final class Accumulator {
         }
     }
 
-    /** The batch cannot be sent at all. */
+    /** Fails a batch that cannot be sent at all. */
     void refused(Batch batch, RuntimeException cause, long nowNs) {
         PartitionState state = returned(batch);
         tell(batch, -1, -1, cause);
@@ -349,7 +351,7 @@ final class Accumulator {
         space.release(batch);
     }
 
-    /** What follows from a batch having come back. */
+    /** Updates a partition's state after one of its batches has returned. */
     private void settle(PartitionState state, long nowNs) {
         if (state.inFlight == 0) {
             Lane sentTo = state.sentTo;
@@ -379,7 +381,8 @@ final class Accumulator {
                 onlyOrder &= b.outOfOrder;
                 b.outOfOrder = false;
             }
-            // What is refused for its order alone goes again with the batch before it; a new leader is asked at once.
+            // Batches that were only out of order are resent with the preceding batch. A new leader is tried without
+            // backoff.
             if (!onlyOrder && (sentTo == null || sentTo == state.lane)) {
                 pauses.begin(state, nowNs);
             }
@@ -387,7 +390,7 @@ final class Accumulator {
         state.requeueRetries();
     }
 
-    /** The transaction cannot be what it should: only its end brings another epoch. */
+    /** Fails the out-of-order batches. A transactional producer cannot bump its epoch until the transaction ends. */
     private void failOutOfOrder(PartitionState state) {
         while (state.retries != null && state.retries.outOfOrder) {
             Batch batch = state.retries;
@@ -397,7 +400,7 @@ final class Accumulator {
         }
     }
 
-    /** The partition's next batch begins a new epoch at 0: nothing that it has left to send was appended. */
+    /** Restarts the partition at sequence 0 in a new epoch. None of its remaining batches was appended. */
     private void beginAnew(PartitionState state) {
         if (state.identity.equals(identity)) {
             identity = identity.isLast() ? ProducerIdentity.NONE : identity.next();
@@ -414,9 +417,12 @@ final class Accumulator {
         }
     }
 
-    // ---- time
+    // ---- expiration
 
-    /** Fails what was not acknowledged in time. A batch in flight keeps its memory and its place until it is back. */
+    /**
+     * Fails batches that were not acknowledged in time. An in-flight batch keeps its memory and position until it
+     * returns.
+     */
     void expire(long nowNs) {
         Batch next;
         for (Batch batch = batches.oldest(); batch != null; batch = next) {
@@ -438,7 +444,7 @@ final class Accumulator {
         }
     }
 
-    /** Fails everything that is left. */
+    /** Fails all remaining batches. */
     void abandonAll(RuntimeException reason, long nowNs) {
         Batch next;
         for (Batch batch = batches.oldest(); batch != null; batch = next) {
@@ -465,9 +471,11 @@ final class Accumulator {
         settle(state, nowNs);
     }
 
-    // ---- who leads
+    // ---- routing
 
-    /** Moves partitions whose leader changed. News of other topics cost nothing, as there may be very many. */
+    /**
+     * Moves partitions whose leader has changed. Updates to other topics are skipped, because there may be very many.
+     */
     void reroute(RoutingTable newer) {
         boolean[] concerned = {!newer.sharesLeadersWith(table)};
         newer.forEachChange(table, (before, now) -> {
@@ -506,7 +514,7 @@ final class Accumulator {
             to.openBytes += open.bytes;
         }
         state.lane = to;
-        pauses.end(state); // it was for the broker that it leaves
+        pauses.end(state); // the backoff applied to the previous leader
         if (state.listed) {
             to.ready.addLast(state);
         } else {
@@ -516,12 +524,11 @@ final class Accumulator {
 
     // ---- transactions
 
-    /** What lets records and batches through. */
     TransactionGate gate() {
         return pending.gate;
     }
 
-    /** The coordinator knows that these partitions take part: what is theirs may be sent. */
+    /** Allows sending for partitions that the coordinator has added to the transaction. */
     void announced(List<PartitionState> partitions) {
         pending.gate.announced(partitions);
         for (PartitionState known : partitions) {
@@ -538,24 +545,24 @@ final class Accumulator {
         return identity;
     }
 
-    /** A new producer id: every partition begins at 0. */
+    /** Sets a new producer id, which restarts every partition at sequence 0. */
     void identity(ProducerIdentity newer) {
         identity = newer;
         topics.values().forEach(topic -> topic.sequences.clear());
     }
 
-    /** Threads that wait for memory: while there are any, nothing lingers. */
+    /** Adjusts the number of threads that are waiting for memory. While any are waiting, batches do not linger. */
     void waiting(int change) {
         waiters += change;
     }
 
-    /** Sends everything appended so far without waiting for more. Returns the id up to which batches are concerned. */
+    /** Makes all existing batches ready to send. Returns the id of the last batch in the flush. */
     long flush() {
         flushTarget = appender.lastBatchId();
         return flushTarget;
     }
 
-    /** Whether the outcome of all batches up to this id is known. */
+    /** Returns whether all batches up to the given id have completed. */
     boolean flushed(long id) {
         for (Batch batch = batches.oldest(); batch != null && batch.id <= id; batch = batch.nextAll) {
             if (!batch.told) {
@@ -565,7 +572,7 @@ final class Accumulator {
         return true;
     }
 
-    /** What ended since the last call. */
+    /** Returns the batches that have completed since the last call. */
     List<Finished> takeFinished() {
         if (finished.isEmpty()) {
             return List.of();
@@ -579,12 +586,12 @@ final class Accumulator {
         return space.usedBytes();
     }
 
-    /** Partitions with records that are not acknowledged. */
+    /** Returns the number of partitions with unacknowledged records. */
     int activePartitions() {
         return pending.partitions().size();
     }
 
-    /** Gives back the memory that no batch holds. */
+    /** Releases the memory that no batch is using. */
     void close() {
         lanes.all().forEach(space::leave);
         space.close();

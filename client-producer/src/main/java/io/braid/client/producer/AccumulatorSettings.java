@@ -1,16 +1,16 @@
 package io.braid.client.producer;
 
 /**
- * What bounds and paces batches; times in nanoseconds.
+ * The size and time limits for batching. Times are in nanoseconds.
  *
- * @param batchBytes a batch is closed before it would become larger, unless it is a single record
- * @param requestBytes likewise for the batches of one request
+ * @param batchBytes the maximum size of a batch, unless it holds a single record
+ * @param requestBytes the maximum total size of the batches in one request
  * @param lingerNs how long a batch may wait for more records
- * @param adaptive whether it waits only while a request to the broker is on its way
- * @param deliveryNs from the creation of a batch to its failure, when it is not acknowledged
- * @param maxRequestsInFlight to one broker
- * @param retries how often a batch is resent after a retriable error or a lost connection
- * @param plain whether batches are sent as they are written, so that their checksum can be taken on the way
+ * @param adaptive whether a batch waits only while a request to its broker is in flight
+ * @param deliveryNs the time from the creation of a batch until it fails if unacknowledged
+ * @param maxRequestsInFlight the limit per broker
+ * @param retries the maximum number of resends after a retriable error or a lost connection
+ * @param plain whether batches are uncompressed, so that their checksum can be computed while they are written
  */
 record AccumulatorSettings(
         int batchBytes,

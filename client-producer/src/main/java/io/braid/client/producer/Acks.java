@@ -1,15 +1,15 @@
 package io.braid.client.producer;
 
-/** Which replicas must have a record before it counts as acknowledged. */
+/** The replicas that must have a record before it is acknowledged. */
 public enum Acks {
     /**
-     * None: a record counts as soon as its connection has taken it, and has no offset. What a broker refuses, or never receives, is
-     * lost without a word.
+     * The producer does not wait for the broker. A record completes, without an offset, as soon as it is written to the
+     * connection. Records that the broker rejects or never receives are silently lost.
      */
     NONE(0),
-    /** The leader: what it has not passed on when it fails is lost. */
+    /** The producer waits for the leader only. Records that have not been replicated when the leader fails are lost. */
     LEADER(1),
-    /** All that are in sync. Only then are repetitions recognised. */
+    /** The producer waits for all in-sync replicas. Idempotence requires this setting. */
     ALL(-1);
 
     private final short code;
@@ -18,7 +18,7 @@ public enum Acks {
         this.code = (short) code;
     }
 
-    /** In Produce requests. */
+    /** Returns the value used in Produce requests. */
     short code() {
         return code;
     }

@@ -3,8 +3,9 @@ package io.braid.client.producer;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * A partition ends elsewhere than where its records were to be written ({@link Producer#sendIfEndIs}): somebody else has written meanwhile. Nothing was
- * appended, and the same condition will never hold again.
+ * Indicates that a conditional append ({@link Producer#sendIfEndIs}) failed because the partition does not end at the
+ * expected offset, since another writer has appended to it. Nothing was appended, and retrying with the same offset
+ * will not succeed.
  */
 public final class AppendConflictException extends ApiException {
     private static final long serialVersionUID = 1L;
@@ -16,7 +17,10 @@ public final class AppendConflictException extends ApiException {
         this.end = end;
     }
 
-    /** Where the partition ended then: the offset that its next record would have had. */
+    /**
+     * Returns the partition's end offset at the time of the conflict, which is the offset that its next record would
+     * have received.
+     */
     public long end() {
         return end;
     }

@@ -6,17 +6,17 @@ import java.util.function.LongSupplier;
 
 /** Writes records into the open batches of their partitions. Guarded by the producer's lock. */
 final class Appender {
-    private static final int LISTENER_BYTES = 48; // a future and its place, about
+    private static final int LISTENER_BYTES = 48; // approximate size of a future and its array slot
 
     private final AccumulatorSettings settings;
     private final Leaders leaders;
     private final Pending pending;
     private long nextBatchId;
 
-    /** Who leads a partition. */
+    /** Looks up partition leaders. */
     @FunctionalInterface
     interface Leaders {
-        /** The broker's id, or {@link Lane#NO_BROKER}. */
+        /** Returns the leader's broker id, or {@link Lane#NO_BROKER}. */
         int of(TopicState topic, int partition);
     }
 
@@ -26,16 +26,16 @@ final class Appender {
         this.pending = pending;
     }
 
-    /** Of the newest batch; batches have rising ids. */
+    /** Returns the id of the newest batch. Batch ids are increasing. */
     long lastBatchId() {
         return nextBatchId - 1;
     }
 
     /**
-     * Writes a record.
+     * Appends a record.
      *
-     * @param listener told how it ends, or null
-     * @param clock in nanoseconds; asked when a batch begins
+     * @param listener the callback for the result, or null
+     * @param clock supplies nanoseconds; read when a batch is started
      */
     Accumulator.Appended append(
             TopicState topic,
@@ -75,8 +75,8 @@ final class Appender {
     }
 
     /**
-     * Writes records of one partition into a batch that takes no others and is for a partition that ends at an offset: all, or none when there is no memory. The batch
-     * may be larger than others.
+     * Appends records of one partition as a separate, conditional batch, which may exceed the batch size. Appends all
+     * of them, or none if memory is exhausted.
      */
     Accumulator.Appended appendAt(long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
         SharedAccumulator.Append first = records.get(0);
@@ -146,10 +146,10 @@ final class Appender {
     }
 
     /**
-     * Begins a batch, which ends the open one. Apart from {@link #append} so that what is done for each record stays small: compilers
-     * work on it again and again while a producer is young.
+     * Closes the open batch and starts a new one. Kept out of {@link #append} so that the per-record path stays small,
+     * because the JIT recompiles it repeatedly during warm-up.
      *
-     * @param known null when the partition has nothing pending
+     * @param known null if the partition has no pending batches
      */
     private Accumulator.Appended begin(
             TopicState topic,

@@ -4,47 +4,47 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * Records of one partition that are sent and acknowledged together. Guarded by the producer's lock; what was written no longer
- * changes once the batch is closed, but for the header, which belongs to whoever has the batch in flight.
+ * Records of one partition that are sent and acknowledged together. Guarded by the producer's lock. Once the batch is
+ * closed, its bytes no longer change, except for the header, which is owned by the thread that sends it.
  */
 final class Batch {
-    /** What a batch costs on the heap besides its bytes, about. */
+    /** The approximate heap overhead of a batch. */
     static final int HEAP_BYTES = 256;
 
     private static final Object[] NO_LISTENERS = new Object[0];
 
-    /** The batch may be written wherever its partition ends. */
+    /** Marks a batch as unconditional. */
     static final long ANYWHERE = -1;
 
-    final long id; // in order of creation
+    final long id; // increases in order of creation
     final PartitionState partition;
     final long createdNs;
     final long baseTimestamp;
     Run first;
     Run last;
-    int bytes; // header included
+    int bytes; // including the header
     int count;
     long maxTimestamp;
-    RunningCrc crc; // of a plain batch, or null while it is small
+    RunningCrc crc; // null if the batch is compressed or still small
     int chargedBytes = HEAP_BYTES;
 
-    // how it is sent
-    long onlyAt = ANYWHERE; // where the partition has to end
+    // send state
+    long onlyAt = ANYWHERE; // the required end offset of the partition
     ProducerIdentity identity = ProducerIdentity.NONE;
     int sequence = -1;
     int attempts;
-    boolean inDoubt; // an attempt may have been appended although it was not acknowledged
-    boolean outOfOrder; // the last attempt was refused for its sequence
+    boolean inDoubt; // an unacknowledged attempt may have been appended
+    boolean outOfOrder; // the last attempt was rejected because of its sequence number
     ByteBuf compressed; // header and compressed records, or null
 
-    // how it ends
+    // completion state
     boolean inFlight;
-    boolean told; // listeners know the outcome
-    RuntimeException lastError; // of attempts so far, or null
+    boolean told; // the result has been reported to the callbacks
+    RuntimeException lastError; // null if no attempt has failed
     private Object[] listeners = NO_LISTENERS;
-    private long[] timestamps; // null while all records have the first one's
+    private long[] timestamps; // null while all records have the base timestamp
 
-    // lists it is in
+    // list links
     Batch next; // in its partition's queue
     Batch nextOpen;
     Batch previousOpen;
@@ -59,7 +59,7 @@ final class Batch {
         this.maxTimestamp = baseTimestamp;
     }
 
-    /** Counts a record that was written. */
+    /** Accounts for a record that was just written. */
     void added(long timestamp, int size, Object listener) {
         if (listener != null) {
             if (count >= listeners.length) {
@@ -82,7 +82,7 @@ final class Batch {
         count++;
     }
 
-    /** Of a record, or null for a record nobody waits for. */
+    /** Returns a record's callback, or null if it has none. */
     Object listener(int index) {
         return index < listeners.length ? listeners[index] : null;
     }
@@ -91,12 +91,12 @@ final class Batch {
         return timestamps == null ? baseTimestamp : timestamps[index];
     }
 
-    /** Bytes of records that {@link #crc} covers. */
+    /** Returns the number of record bytes that {@link #crc} covers. */
     int coveredBytes() {
         return crc == null ? 0 : crc.bytes();
     }
 
-    /** Takes the checksum of what was written since the last time. */
+    /** Extends the checksum over the bytes written since the last call. */
     void cover() {
         if (crc == null) {
             crc = new RunningCrc(first);
@@ -108,7 +108,7 @@ final class Batch {
         return onlyAt != ANYWHERE;
     }
 
-    /** Whether it may be sent as two. Records with a condition are written together or not at all. */
+    /** Returns whether the batch may be split. A conditional batch must be appended atomically. */
     boolean divisible() {
         return count > 1 && !hasCondition();
     }
@@ -117,7 +117,7 @@ final class Batch {
         return sequence >= 0;
     }
 
-    /** Forgets its place, to get one in the next epoch. */
+    /** Clears the sequence number, so that the batch gets a new one in the next epoch. */
     void unsequence() {
         identity = ProducerIdentity.NONE;
         sequence = -1;

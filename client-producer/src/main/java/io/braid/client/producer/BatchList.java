@@ -1,6 +1,6 @@
 package io.braid.client.producer;
 
-/** All batches that hold memory, in the order of their creation; through the batches' own fields. Guarded by the producer's lock. */
+/** An intrusive linked list of all batches that hold memory, in order of creation. Guarded by the producer's lock. */
 final class BatchList {
     private Batch oldest;
     private Batch newest;
@@ -9,12 +9,12 @@ final class BatchList {
         return oldest == null;
     }
 
-    /** The first one, from which {@link Batch#nextAll} leads to the others; null when there is none. */
+    /** Returns the oldest batch, or null if the list is empty. {@link Batch#nextAll} links to the others. */
     Batch oldest() {
         return oldest;
     }
 
-    /** The oldest one whose listeners do not know the outcome; null when there is none. */
+    /** Returns the oldest batch whose result has not been reported, or null. */
     Batch oldestUntold() {
         Batch batch = oldest;
         while (batch != null && batch.told) {
@@ -48,7 +48,7 @@ final class BatchList {
         batch.nextAll = null;
     }
 
-    /** Puts the halves of a batch in its place. */
+    /** Replaces a batch with its halves. */
     void replace(Batch batch, BatchSplit.Halves halves) {
         Batch before = batch.previousAll;
         Batch after = batch.nextAll;

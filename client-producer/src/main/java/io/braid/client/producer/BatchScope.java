@@ -2,24 +2,23 @@ package io.braid.client.producer;
 
 import java.util.Optional;
 
-/** What batches are sent as: each for itself, or in transactions. Owned by the event loop. */
+/** The context in which batches are sent: independently or in transactions. Owned by the event loop. */
 interface BatchScope {
-    /** Each for itself. */
+    /** Sends batches without transactions. */
     BatchScope NONE = new BatchScope() {};
 
-    /** Whose transaction the batches belong to. */
     default Optional<String> transactionalId() {
         return Optional.empty();
     }
 
-    /** Up to which version produce requests may be sent. */
+    /** Returns the highest Produce version that may be used. */
     default int produceVersions() {
         return Sender.PRODUCE_VERSIONS;
     }
 
-    /** Called after each look at what is to be sent. */
+    /** Called after each pass of the sender. */
     default void poll() {}
 
-    /** Records failed for good; their listeners were told. */
+    /** Called after records have failed permanently and their callbacks have run. */
     default void onFailure(RuntimeException cause) {}
 }

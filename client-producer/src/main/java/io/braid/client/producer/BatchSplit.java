@@ -3,16 +3,18 @@ package io.braid.client.producer;
 import java.nio.ByteBuffer;
 
 /**
- * Makes two batches of one that a broker finds too large. The halves have the sequence numbers of their records, so that
- * nothing else changes. Stateless; under the producer's lock.
+ * Splits a batch that the broker rejected as too large. The records keep their sequence numbers, so other batches are
+ * unaffected. Stateless; called under the producer's lock.
  */
 final class BatchSplit {
     private BatchSplit() {}
 
-    /** What takes the batch's place. */
+    /** The two batches that replace the original. */
     record Halves(Batch first, Batch second) {}
 
-    /** The memory of the halves may exceed the limit by the size of the batch, until the batch is released. */
+    /**
+     * Splits a batch. The halves may exceed the memory limit by the size of the batch until the original is released.
+     */
     static Halves halve(Batch batch, BufferPool pool, int headerBytes) {
         int firstCount = batch.count / 2;
         Batch first = part(batch, 0);
@@ -40,7 +42,7 @@ final class BatchSplit {
 
     private static Batch part(Batch whole, int from) {
         Batch part = new Batch(whole.id, whole.partition, whole.createdNs, whole.timestamp(from));
-        part.chargedBytes = 0; // the whole's charge goes with the whole: for a while this is a few bytes too little
+        part.chargedBytes = 0; // the charge is released with the original, so usage is briefly undercounted by a few bytes
         part.identity = whole.identity;
         part.attempts = whole.attempts;
         part.lastError = whole.lastError;

@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /**
- * Makes a batch ready for the wire: compresses it, if it is to be, and writes its header (format v2, see {@link
- * io.braid.protocol.records.BatchHeader}). Stateless; any thread, for a batch that is in flight.
+ * Prepares a batch for sending: compresses it if configured, and writes its header (format v2, see
+ * {@link io.braid.protocol.records.BatchHeader}). Stateless; may be called on any thread for an in-flight batch.
  */
 final class BatchWriter {
     static final int HEADER_BYTES = 61;
@@ -23,12 +23,12 @@ final class BatchWriter {
     private static final int CRC_COVERED_FROM = 21;
     private static final byte MAGIC = 2;
     private static final short NONE = -1;
-    private static final int TRANSACTIONAL = 1 << 4; // of the attributes
+    private static final int TRANSACTIONAL = 1 << 4; // a bit of the attributes field
     private static final int COPY_BYTES = 16 << 10;
 
     private BatchWriter() {}
 
-    /** Compresses the records, unless that was done for an earlier attempt. */
+    /** Compresses the records, unless an earlier attempt already did. */
     static void compress(Batch batch, CompressionCodec codec) {
         if (codec == CompressionCodec.NONE || batch.compressed != null) {
             return;
@@ -47,7 +47,7 @@ final class BatchWriter {
                     out.write(copy, 0, n);
                 }
             }
-        } catch (IOException e) { // of memory there is none
+        } catch (IOException e) { // cannot happen with an in-memory stream
             throw new UncheckedIOException(e);
         }
         ByteBuffer bytes = buffer.buffer();
@@ -55,7 +55,7 @@ final class BatchWriter {
         batch.compressed = Unpooled.wrappedBuffer(bytes);
     }
 
-    /** Writes the header, with the checksum over it and the records. */
+    /** Writes the header, including the checksum of header and records. */
     static void seal(Batch batch, CompressionCodec codec) {
         boolean plain = batch.compressed == null;
         ByteBuffer header =
@@ -78,7 +78,10 @@ final class BatchWriter {
         header.putInt(17, crc(batch, plain, header.duplicate().position(CRC_COVERED_FROM)));
     }
 
-    /** @param covered from the header's first byte that the checksum covers to the end of the first run, or of the compressed batch */
+    /**
+     * @param covered the bytes from the start of the checksummed region to the end of the first run or of the
+     *     compressed batch
+     */
     private static int crc(Batch batch, boolean plain, ByteBuffer covered) {
         CRC32C crc = new CRC32C();
         if (plain && batch.crc != null) {
@@ -95,7 +98,7 @@ final class BatchWriter {
         return (int) crc.getValue();
     }
 
-    /** The sealed batch as it is sent, with references of its own. */
+    /** Returns the sealed batch for sending, with its buffers retained. */
     static FetchedRecords records(Batch batch) {
         if (batch.compressed != null) {
             return FetchedRecords.of(List.of(new FetchedRecords.Bytes(batch.compressed.retainedDuplicate())));

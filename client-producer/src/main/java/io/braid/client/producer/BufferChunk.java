@@ -4,14 +4,14 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 
 /**
- * A piece of the producer's memory, shared by the batches of one broker. Guarded by the producer's lock but for the bytes of
- * batches that are closed, which do not change any more.
+ * A block of the producer's memory, shared by the batches for one broker. Guarded by the producer's lock, except for
+ * the bytes of closed batches, which no longer change.
  */
 final class BufferChunk {
     private final ByteBuf buffer;
     private final ByteBuffer bytes;
     private int used;
-    private int pins = 1; // whoever allocated it, and each run in it
+    private int pins = 1; // one for the allocator, plus one per run
 
     BufferChunk(ByteBuf buffer) {
         this.buffer = buffer;
@@ -30,7 +30,7 @@ final class BufferChunk {
         return bytes.capacity() - used;
     }
 
-    /** Sets the next bytes aside; the caller has looked whether there is room. */
+    /** Reserves the next bytes and returns their position. The caller must have checked that they fit. */
     int take(int size) {
         int from = used;
         used += size;
@@ -45,7 +45,7 @@ final class BufferChunk {
         pins++;
     }
 
-    /** Whether that was the last one. */
+    /** Returns true if this was the last pin. */
     boolean unpin() {
         return --pins == 0;
     }
@@ -54,17 +54,17 @@ final class BufferChunk {
         return pins;
     }
 
-    /** For writing; its position and limit are nobody's. */
+    /** Returns the shared buffer for writing. Callers must not rely on its position or limit. */
     ByteBuffer writer() {
         return bytes;
     }
 
-    /** A view of its own for whoever reads closed batches. */
+    /** Returns an independent view for reading closed batches. */
     ByteBuffer view(int from, int length) {
         return bytes.slice(from, length);
     }
 
-    /** With a reference of its own. */
+    /** Returns a retained slice. */
     ByteBuf slice(int from, int length) {
         return buffer.retainedSlice(from, length);
     }

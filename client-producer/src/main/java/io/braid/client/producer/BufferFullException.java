@@ -2,7 +2,10 @@ package io.braid.client.producer;
 
 import org.apache.kafka.common.errors.RetriableException;
 
-/** The producer's memory is full, and stayed so as long as a send may wait. Nothing was sent: trying again is safe. */
+/**
+ * Indicates that the producer's buffer stayed full for as long as a send may block. Nothing was sent, so it is safe to
+ * retry.
+ */
 public final class BufferFullException extends RetriableException {
     private static final long serialVersionUID = 1L;
 

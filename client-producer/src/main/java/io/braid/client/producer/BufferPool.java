@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The producer's memory: chunks of one size, larger ones for larger records, and a count of what records cost besides. Never
- * more than its limit. Guarded by the producer's lock.
+ * Manages the producer's memory within a limit: fixed-size chunks, larger chunks for oversized records, and an account
+ * of heap overhead. Guarded by the producer's lock.
  */
 final class BufferPool {
     private static final int MAX_FREE_CHUNKS = 16;
@@ -14,7 +14,7 @@ final class BufferPool {
     private final ByteBufAllocator allocator;
     private final long limitBytes;
     private final int chunkBytes;
-    private final ArrayDeque<BufferChunk> free = new ArrayDeque<>(); // counted as used
+    private final ArrayDeque<BufferChunk> free = new ArrayDeque<>(); // included in usedBytes
     private long usedBytes;
     private boolean closed;
 
@@ -24,7 +24,7 @@ final class BufferPool {
         this.chunkBytes = chunkBytes;
     }
 
-    /** What is in use, without the chunks that are kept for the next. */
+    /** Returns the bytes in use, excluding free chunks that are kept for reuse. */
     long usedBytes() {
         return usedBytes - (long) free.size() * chunkBytes;
     }
@@ -33,7 +33,7 @@ final class BufferPool {
         return limitBytes;
     }
 
-    /** A chunk with room for so much, with one pin; empty when there is no memory. */
+    /** Returns a chunk of at least the given size, pinned once, or empty if memory is exhausted. */
     Optional<BufferChunk> chunk(int atLeast) {
         if (atLeast <= chunkBytes) {
             BufferChunk kept = free.pollLast();
@@ -54,13 +54,13 @@ final class BufferPool {
         return Optional.of(new BufferChunk(allocator.directBuffer(size, size)));
     }
 
-    /** A chunk that is needed whatever the limit says: for what has to be copied in order to become smaller. */
+    /** Allocates a chunk regardless of the limit. Used to split a batch, which requires a copy. */
     BufferChunk chunkBeyondLimit(int size) {
         usedBytes += size;
         return new BufferChunk(allocator.directBuffer(size, size));
     }
 
-    /** Counts bytes on the heap; false when there is no memory. */
+    /** Charges heap bytes to the pool. Returns false if memory is exhausted. */
     boolean charge(int bytes) {
         if (usedBytes + bytes > limitBytes && !free.isEmpty()) {
             drop(free.pollFirst());
@@ -91,7 +91,7 @@ final class BufferPool {
         chunk.release();
     }
 
-    /** Gives back what nobody uses; the rest follows as it is unpinned. */
+    /** Releases the free chunks. The others are released as they are unpinned. */
     void close() {
         closed = true;
         free.forEach(this::drop);

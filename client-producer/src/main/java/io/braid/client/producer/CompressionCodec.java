@@ -3,7 +3,7 @@ package io.braid.client.producer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** How batches are compressed, each by itself, at the codec's usual level. */
+/** The compression codec for record batches. Each batch is compressed separately, at the codec's default level. */
 public enum CompressionCodec {
     NONE(CompressionType.NONE),
     GZIP(CompressionType.GZIP),

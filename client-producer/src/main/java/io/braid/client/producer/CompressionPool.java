@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads that compress, one for each processor, for all producers of the process; they end when there is nothing to do.
- * What waits for them is bounded by the requests that may be in flight.
+ * The compression threads, one per processor, shared by all producers in the process. Idle threads exit. The limit on
+ * in-flight requests bounds the queue.
  */
 final class CompressionPool {
     private static final AtomicInteger NAMES = new AtomicInteger();

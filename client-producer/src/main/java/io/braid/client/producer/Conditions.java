@@ -17,8 +17,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Whether the cluster heeds {@link io.braid.protocol.AppendCondition}. A broker that does not know it would append in any case, so none is sent before a
- * broker has said that all of them do; that holds from then on, as the cluster's level never goes back. Thread-safe.
+ * Checks whether the cluster supports {@link io.braid.protocol.AppendCondition}. A broker without support would append
+ * unconditionally, so the producer sends no condition until a broker has confirmed that all brokers support it. A
+ * positive result is cached, because the cluster's feature level never decreases. Thread-safe.
  */
 final class Conditions {
     private static final String FEATURE = "metadata.version";
@@ -33,11 +34,11 @@ final class Conditions {
     }
 
     /**
-     * Returns once it is known that the cluster heeds conditions.
+     * Blocks until the cluster is known to support conditional appends.
      *
-     * @param maxWaitNs how long that may take; not waited on the event loop
-     * @throws UnsupportedVersionException when it does not; it is asked again the next time
-     * @throws TimeoutException when no broker says it in time
+     * @param maxWaitNs the maximum time to block; ignored on the event loop, which never blocks
+     * @throws UnsupportedVersionException if the cluster does not support them; the next call checks again
+     * @throws TimeoutException if no broker responds in time
      */
     void check(long maxWaitNs) throws InterruptedException {
         if (heeded) {
@@ -45,30 +46,29 @@ final class Conditions {
         }
         boolean mayWait = !cluster.eventLoop().inEventLoop();
         CompletableFuture<Boolean> answer = cluster.ask(
-                "whether conditions are heeded",
+                "support for conditional appends",
                 link -> ask(link, cluster.config().requestTimeout()));
         try {
             heeded = answer.get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
         } catch (java.util.concurrent.TimeoutException e) {
             throw new TimeoutException(
-                    "not known after " + maxWaitNs / 1_000_000 + " ms whether the cluster heeds conditions", e);
+                    "support for conditional appends is not known after " + maxWaitNs / 1_000_000 + " ms", e);
         } catch (ExecutionException e) {
             Throwable cause = Failures.cause(e.getCause());
             throw cause instanceof RuntimeException known ? known : new ApiException(cause);
         }
         if (!heeded) {
-            throw new UnsupportedVersionException("appending on a condition takes a Braid cluster whose " + FEATURE
-                    + " is at least " + FIRST_LEVEL + " (braid features upgrade): others would append in any case");
+            throw new UnsupportedVersionException("conditional appends require a Braid cluster whose " + FEATURE + " is at least " + FIRST_LEVEL + ", because older brokers ignore the condition; run braid features upgrade");
         }
     }
 
-    /** What a connection knows of features is as old as the connection: they are asked for anew. */
+    /** Requests the features again, because a connection only knows those from the time it was opened. */
     private static CompletableFuture<Boolean> ask(BrokerLink link, Duration timeout) {
         return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
                 .thenApply(answer -> areHeeded((ApiVersionsResponseData) answer));
     }
 
-    /** Kafka has a feature of this name too, with other levels. */
+    /** Also checks that the broker is Braid, because Kafka has a feature with the same name but different levels. */
     static boolean areHeeded(ApiVersionsResponseData answer) {
         Errors.forCode(answer.errorCode()).maybeThrow();
         boolean braid = answer.apiKeys().stream()

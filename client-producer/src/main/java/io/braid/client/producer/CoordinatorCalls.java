@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests to one coordinator, one after the other, each again until its answer is final: while the coordinator moves, loads or is
- * away, and while it ends the transaction before. Owned by the event loop.
+ * Sends requests to one coordinator, one at a time. Retries each request while the coordinator is moving, loading or
+ * unreachable, or is still completing the previous transaction. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class CoordinatorCalls {
     private static final Logger log = LoggerFactory.getLogger(CoordinatorCalls.class);
 
-    /** The end of a transaction takes little longer than its answer. */
+    /** A short backoff, because a transaction completes soon after its EndTxn response. */
     private static final long AWAIT_END_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ClusterClient cluster;
@@ -48,7 +48,7 @@ final class CoordinatorCalls {
     private long notBeforeNs;
     private Optional<RuntimeException> failure = Optional.empty();
 
-    /** A request in the words of the broker that it goes to. */
+    /** Builds a request for the version that the broker supports. */
     @FunctionalInterface
     interface Request {
         ApiMessage in(short version);
@@ -76,10 +76,11 @@ final class CoordinatorCalls {
     }
 
     /**
-     * Completes with an answer whose error does not pass; fails with a KafkaException when the coordinator may not or cannot be
-     * asked, and with an IllegalStateException when all is closed.
+     * Queues a request. The future completes with the first response that has no retriable error. It fails with a
+     * KafkaException if the coordinator lookup is denied or fails permanently, and with an IllegalStateException if the
+     * producer is closed.
      *
-     * @param error what the answer says that is not NONE, if it does
+     * @param error extracts the error from a response
      */
     CompletableFuture<ApiMessage> ask(
             ApiKeys api, int highestVersion, Request request, Function<ApiMessage, Errors> error) {
@@ -92,12 +93,12 @@ final class CoordinatorCalls {
         return call.answer();
     }
 
-    /** The level of a feature, as the coordinator that was asked last knows it; 0 when it does not. */
+    /** Returns the level of a feature as reported by the last coordinator contacted, or 0 if it is unknown. */
     int feature(String name) {
         return speaks.map(versions -> versions.feature(name)).orElse(0);
     }
 
-    /** Tries nothing again that is asked now: it fails, at once unless its answer is on its way. */
+    /** Stops retrying the current request. It fails immediately unless it is in flight. */
     void giveUp() {
         lastTry = !calls.isEmpty();
         if (lastTry && !underWay) {
@@ -106,7 +107,7 @@ final class CoordinatorCalls {
     }
 
     private static void abandon(Call call) {
-        call.answer().completeExceptionally(new ApiException("given up: " + call.api()));
+        call.answer().completeExceptionally(new ApiException("request abandoned: " + call.api()));
     }
 
     private void poll() {
@@ -140,7 +141,7 @@ final class CoordinatorCalls {
                             onAnswer(call, answer, lost);
                         }
                     });
-        } catch (RuntimeException e) { // not spoken, or not writable
+        } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
             underWay = false;
             calls.remove();
             call.answer().completeExceptionally(e);
@@ -157,7 +158,7 @@ final class CoordinatorCalls {
             abandon(calls.remove());
         } else if (passes) {
             log.debug(
-                    "asking the coordinator again api={} cause={}",
+                    "retrying coordinator request api={} cause={}",
                     call.api(),
                     lost == null ? error : Failures.cause(lost).toString());
             if (moved) {
@@ -179,7 +180,7 @@ final class CoordinatorCalls {
         end(cause);
     }
 
-    /** What is under way fails. */
+    /** Fails all outstanding requests. */
     void close() {
         end(new IllegalStateException("the producer is closed"));
         alarm.cancel();

@@ -1,8 +1,8 @@
 package io.braid.client.producer;
 
 /**
- * A batch whose listeners are to be told how it ended.
+ * A completed batch whose callbacks have yet to be invoked.
  *
- * @param failure null when it was acknowledged
+ * @param failure null if the batch was acknowledged
  */
 record Finished(Batch batch, long baseOffset, long logAppendTimeMs, RuntimeException failure) {}

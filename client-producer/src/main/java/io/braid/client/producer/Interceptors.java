@@ -4,7 +4,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The application's interceptors, one after the other. A failure of one is logged and changes nothing. Thread-safe as far as they are. */
+/**
+ * Invokes the application's interceptors in order. Their exceptions are logged and ignored. Thread-safe if the
+ * interceptors are.
+ */
 final class Interceptors<K, V> {
     private static final Logger log = LoggerFactory.getLogger(Interceptors.class);
 
@@ -18,7 +21,7 @@ final class Interceptors<K, V> {
         return interceptors.isEmpty();
     }
 
-    /** The record that is sent. */
+    /** Returns the record to send. */
     ProducerRecord<K, V> onSend(ProducerRecord<K, V> given) {
         ProducerRecord<K, V> record = given;
         for (ProducerInterceptor<K, V> interceptor : interceptors) {
@@ -31,7 +34,7 @@ final class Interceptors<K, V> {
         return record;
     }
 
-    /** The callback, behind the interceptors. */
+    /** Returns a callback that invokes the interceptors first. */
     SendCallback before(SendCallback callback, ProducerRecord<K, V> record) {
         if (interceptors.isEmpty()) {
             return callback;

@@ -3,22 +3,22 @@ package io.braid.client.producer;
 import java.util.ArrayDeque;
 
 /**
- * What goes to one broker: the memory its records are written into, the batches that are still open, and the partitions that
- * have closed ones. Guarded by the producer's lock.
+ * The send state for one broker: the chunk that its records are written to, its open batches, and the partitions that
+ * have closed batches. Guarded by the producer's lock.
  */
 final class Lane {
-    /** The lane of partitions whose leader is not known; nothing is sent from it. */
+    /** Identifies the lane for partitions without a known leader. Nothing is sent from it. */
     static final int NO_BROKER = -1;
 
     final int broker;
     final ArrayDeque<PartitionState> ready = new ArrayDeque<>();
-    BufferChunk chunk; // written into, or null
-    Batch oldestOpen; // list of open batches by age
+    BufferChunk chunk; // the chunk being written, or null
+    Batch oldestOpen; // head of the list of open batches, oldest first
     Batch newestOpen;
     int openBytes;
     int openCount;
     int requestsInFlight;
-    long mutedUntilNs; // a broker asked for a pause
+    long mutedUntilNs; // the end of the broker's throttle time
     boolean muted;
 
     Lane(int broker) {

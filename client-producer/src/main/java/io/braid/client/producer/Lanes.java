@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Set;
 import org.agrona.collections.Int2ObjectHashMap;
 
-/** The lanes of all brokers that something goes to, and that of nobody. Guarded by the producer's lock. */
+/**
+ * Holds one lane per destination broker, plus the lane for partitions without a leader. Guarded by the producer's lock.
+ */
 final class Lanes {
     private static final long OVERDUE_LOOK_NS = 5_000_000;
 
@@ -16,7 +18,7 @@ final class Lanes {
         this.settings = settings;
     }
 
-    /** The lane to a broker, or to {@link Lane#NO_BROKER}; made when there is none. */
+    /** Returns the lane for a broker or for {@link Lane#NO_BROKER}, creating it if necessary. */
     Lane to(int broker) {
         Lane lane = lanes.get(broker);
         if (lane == null) {
@@ -26,18 +28,18 @@ final class Lanes {
         return lane;
     }
 
-    /** A copy. */
+    /** Returns a snapshot of all lanes. */
     List<Lane> all() {
         return new ArrayList<>(lanes.values());
     }
 
-    /** Whether there are batches whose leader is not known. */
+    /** Returns whether any batch has no known leader. */
     boolean hasHomeless() {
         Lane homeless = lanes.get(Lane.NO_BROKER);
         return homeless != null && homeless.hasWork();
     }
 
-    /** Forgets the lanes to brokers that are not there any more and have nothing open or in flight. */
+    /** Removes the lanes of brokers that have left the cluster, unless they have open batches or requests in flight. */
     void keepOnly(Set<Integer> brokers, RecordSpace space) {
         for (Lane lane : all()) {
             if (lane.broker != Lane.NO_BROKER
@@ -50,7 +52,7 @@ final class Lanes {
         }
     }
 
-    /** When a lane has something to send by itself, in nanoseconds from now; Long.MAX_VALUE for never. */
+    /** Returns the nanoseconds until a lane next becomes ready to send, or Long.MAX_VALUE if none will. */
     long nextInNs(long nowNs) {
         long next = Long.MAX_VALUE;
         for (Lane lane : lanes.values()) {
@@ -61,7 +63,7 @@ final class Lanes {
                 next = Math.min(next, lane.mutedUntilNs - nowNs);
             } else if (lane.oldestOpen != null) {
                 long dueNs = lane.oldestOpen.createdNs + settings.lingerNs() - nowNs;
-                // What is overdue waits for an answer; others behind it may not, and are looked at now and then.
+                // An overdue batch is waiting for a response. Younger batches may not be, so check them periodically.
                 next = Math.min(next, dueNs > 0 ? dueNs : Math.max(settings.lingerNs(), OVERDUE_LOOK_NS));
             }
         }

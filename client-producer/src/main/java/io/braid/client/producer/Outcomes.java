@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells listeners how their records ended. On the event loop. */
+/** Invokes the callbacks of completed batches. Runs on the event loop. */
 final class Outcomes {
     private static final Logger log = LoggerFactory.getLogger(Outcomes.class);
 
@@ -14,8 +14,8 @@ final class Outcomes {
     private final Runnable afterwards;
 
     /**
-     * @param scope hears of failures
-     * @param afterwards runs when outcomes have been told: what waits for a flush looks again
+     * @param scope is notified of failures
+     * @param afterwards runs after the callbacks, to check pending flushes
      */
     Outcomes(ProducerMetrics metrics, BatchScope scope, Runnable afterwards) {
         this.metrics = metrics;
@@ -55,7 +55,7 @@ final class Outcomes {
                 } else {
                     callback.onCompletion(null, one.failure());
                 }
-            } catch (RuntimeException e) { // a listener's fault must not keep the others from hearing
+            } catch (RuntimeException e) { // one failing callback must not prevent the others from running
                 log.error("callback failed topic={}", batch.partition.topic.name, e);
             }
         }

@@ -1,34 +1,34 @@
 package io.braid.client.producer;
 
 /**
- * A partition with records that are not acknowledged yet. Guarded by the producer's lock.
+ * A partition with unacknowledged records. Guarded by the producer's lock.
  *
- * <p>Batches go from open to queued to in flight. One that comes back with an error that passes waits in the retries until all
- * that was in flight is back; then the retries go to the front of the queue in the order of their sequences, and only then is
- * more of the partition sent. So no batch is ever sent ahead of one before it.
+ * <p>A batch is first open, then queued, then in flight. After a retriable error it waits in the retry list until all
+ * in-flight batches have returned. The retries then move to the front of the queue in sequence order, and sending
+ * resumes. A batch is therefore never sent ahead of an earlier one.
  */
 final class PartitionState {
-    /** Brokers know repetitions among the last five batches of a producer. */
+    /** Brokers detect duplicates among a producer's last five batches. */
     static final int MAX_IN_FLIGHT = 5;
 
     final TopicState topic;
     final int partition;
     Lane lane;
-    Lane sentTo; // where the batches in flight are, or null
-    Batch open; // or null
+    Lane sentTo; // the lane of the in-flight batches, or null
+    Batch open; // null if no batch is open
     private Batch head; // queue of closed batches, or null
     private Batch tail;
     Batch retries; // ordered by sequence, or null
     int inFlight;
-    boolean conditionInFlight; // of the last batch sent
+    boolean conditionInFlight; // of the most recently sent batch
     ProducerIdentity identity = ProducerIdentity.NONE;
     int nextSequence;
-    int lastAcknowledged = -1; // highest sequence that is, of this identity; -1 for none
-    boolean listed; // in the lane's ready list, or in the delayed ones
+    int lastAcknowledged = -1; // the highest acknowledged sequence number of this identity, or -1
+    boolean listed; // in the lane's ready list or among the delayed partitions
     long notBeforeNs;
     boolean delayed;
-    int failures; // attempts in a row, for the back-off
-    long drainedBy; // the drain that took a batch last
+    int failures; // consecutive failed attempts, for the backoff
+    long drainedBy; // the last drain that took a batch from this partition
 
     PartitionState(TopicState topic, int partition, Lane lane) {
         this.topic = topic;
@@ -57,9 +57,9 @@ final class PartitionState {
     }
 
     /**
-     * Whether nothing may be sent until what is in flight is back. Of a producer that it does not know a broker takes any
-     * sequence for the first: so the second batch must not be on its way before the first is acknowledged. Nor must one behind a
-     * batch with a condition, whose refusal leaves its sequence to the next.
+     * Returns whether sending must wait until the in-flight batches have returned. A broker accepts any first sequence
+     * number from an unknown producer, so the second batch must wait until the first is acknowledged. A batch must also
+     * wait for a preceding conditional batch, whose sequence number it reuses if that batch is rejected.
      */
     boolean blocked() {
         return retries != null
@@ -88,7 +88,7 @@ final class PartitionState {
         return first;
     }
 
-    /** Takes a batch out of the queue or the retries. */
+    /** Removes a batch from the queue or the retry list. */
     void remove(Batch batch) {
         Batch before = null;
         for (Batch b = head; b != null; before = b, b = b.next) {
@@ -117,7 +117,7 @@ final class PartitionState {
         }
     }
 
-    /** Keeps a batch that came back, in its place. */
+    /** Inserts a batch into the retry list in sequence order. */
     void retry(Batch batch) {
         Batch before = null;
         Batch at = retries;
@@ -133,7 +133,7 @@ final class PartitionState {
         }
     }
 
-    /** Puts what came back to the front of the queue. */
+    /** Moves the retry list to the front of the queue. */
     void requeueRetries() {
         if (retries == null) {
             return;

@@ -5,28 +5,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.utils.Utils;
 
-/** Chooses the partition of records that name none. Called by the threads that send: must be thread-safe, and quick. */
+/**
+ * Chooses the partition for records that do not specify one. It is called on the threads that send, so implementations
+ * must be thread-safe and fast.
+ */
 @FunctionalInterface
 public interface Partitioner {
-    /** Leaves the choice to the producer: one partition for as long as a batch fills, then another at random (KIP-480). */
+    /**
+     * Lets the producer choose: it uses one partition until a batch is full, then switches to another at random
+     * (KIP-480).
+     */
     int STICKY = -1;
 
     /**
-     * The partition, from 0 to below {@code partitionCount}, or {@link #STICKY}.
+     * Returns a partition from 0 to {@code partitionCount - 1}, or {@link #STICKY}.
      *
-     * @param key the serialized key, null for none; not to be changed
+     * @param key the serialized key, or null if the record has none; must not be modified
      */
     int partition(String topic, byte[] key, int partitionCount);
 
     /**
-     * Kafka's default: by a murmur2 hash of the key, so that a key is where Kafka's own producers put it; sticky for records
-     * without a key.
+     * Returns Kafka's default partitioner. It uses the murmur2 hash of the key, so a key maps to the same partition as
+     * with Kafka's producer. Records without a key use sticky partitioning.
      */
     static Partitioner byKey() {
         return (topic, key, count) -> key == null ? STICKY : Utils.toPositive(Utils.murmur2(key)) % count;
     }
 
-    /** One partition after the other, whatever the key; for each topic of its own. */
+    /** Returns a partitioner that cycles through the partitions of each topic, ignoring the key. */
     static Partitioner roundRobin() {
         Map<String, AtomicInteger> next = new ConcurrentHashMap<>();
         return (topic, key, count) -> Math.floorMod(

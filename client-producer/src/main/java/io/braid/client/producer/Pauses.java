@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.IntUnaryOperator;
 
-/** Partitions that wait before they try again, longer with each failure. Guarded by the producer's lock. */
+/**
+ * Tracks partitions that are backing off before a retry. The backoff grows with each failure. Guarded by the producer's
+ * lock.
+ */
 final class Pauses {
     private static final int MAX_DOUBLINGS = 20;
 
@@ -13,7 +16,7 @@ final class Pauses {
     private final AccumulatorSettings settings;
     private final IntUnaryOperator jitter;
 
-    /** @param jitter a random number from 0 to below its argument */
+    /** @param jitter returns a random number from 0 (inclusive) to its argument (exclusive) */
     Pauses(AccumulatorSettings settings, IntUnaryOperator jitter) {
         this.settings = settings;
         this.jitter = jitter;
@@ -28,7 +31,7 @@ final class Pauses {
         waiting.add(state);
     }
 
-    /** Ends a partition's pause before its time, if there is one. */
+    /** Cancels a partition's backoff, if it has one. */
     void end(PartitionState state) {
         if (state.delayed) {
             waiting.remove(state);
@@ -36,7 +39,7 @@ final class Pauses {
         }
     }
 
-    /** A partition whose pause is over, which ends it; null when there is none. */
+    /** Removes and returns a partition whose backoff has expired, or returns null. */
     PartitionState takeOver(long nowNs) {
         if (waiting.isEmpty() || waiting.peek().notBeforeNs - nowNs > 0) {
             return null;
@@ -46,7 +49,7 @@ final class Pauses {
         return state;
     }
 
-    /** When the next pause is over, in nanoseconds from now; Long.MAX_VALUE for never. */
+    /** Returns the nanoseconds until the next backoff expires, or Long.MAX_VALUE if there is none. */
     long nextInNs(long nowNs) {
         return waiting.isEmpty() ? Long.MAX_VALUE : waiting.peek().notBeforeNs - nowNs;
     }

@@ -3,7 +3,9 @@ package io.braid.client.producer;
 import java.util.Collection;
 import org.agrona.collections.Long2ObjectHashMap;
 
-/** What is not acknowledged yet: partitions that have batches, the batches, and the lanes that they wait in. Guarded by the producer's lock. */
+/**
+ * Holds all unacknowledged batches, their partitions, and the lanes in which they wait. Guarded by the producer's lock.
+ */
 final class Pending {
     final Lanes lanes;
     final BatchList batches = new BatchList();
@@ -16,7 +18,7 @@ final class Pending {
         this.space = space;
     }
 
-    /** Null when the partition has nothing pending. */
+    /** Returns null if the partition has no pending batches. */
     PartitionState get(TopicState topic, int partition) {
         return partitions.get(PartitionState.key(topic.index, partition));
     }
@@ -33,7 +35,7 @@ final class Pending {
         return partitions.values();
     }
 
-    /** Takes no more records into a partition's open batch, which waits for being sent from then on. */
+    /** Closes a partition's open batch and queues it for sending. */
     void closeOpen(PartitionState state) {
         Batch batch = state.open;
         state.open = null;
@@ -42,7 +44,7 @@ final class Pending {
         list(state);
     }
 
-    /** Puts a partition at the end of those that have something to send, if it has. */
+    /** Appends a partition to its lane's ready list if it has a batch that may be sent. */
     void list(PartitionState state) {
         if (!state.listed && !state.delayed && state.hasQueued() && !state.blocked() && gate.admits(state)) {
             state.listed = true;
@@ -50,7 +52,7 @@ final class Pending {
         }
     }
 
-    /** Gives back all that a batch holds. */
+    /** Releases the memory of a batch. */
     void release(Batch batch) {
         batches.remove(batch);
         space.release(batch);

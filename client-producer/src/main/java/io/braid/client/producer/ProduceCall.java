@@ -17,13 +17,15 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 
-/** One Produce request: its batches, and which answer belongs to which. Owned by the event loop. */
+/** Builds one Produce request and matches the partition responses to its batches. Owned by the event loop. */
 final class ProduceCall {
-    /** Topics are named by id from here on. */
+    /** The first version that identifies topics by id. */
     static final short FIRST_VERSION_WITH_IDS = 13;
 
     private final List<Batch> batches;
-    /** As the request names them: until it is answered, a topic may have been made anew with another id. */
+    /**
+     * The topics by the ids used in the request. A topic may be recreated with another id before the response arrives.
+     */
     private final Map<Uuid, TopicState> named = new HashMap<>();
 
     ProduceCall(List<Batch> batches) {
@@ -34,7 +36,7 @@ final class ProduceCall {
         return batches;
     }
 
-    /** Whether all topics have ids. */
+    /** Returns whether all topics have ids. */
     boolean hasIds() {
         return batches.stream().noneMatch(batch -> id(batch.partition.topic).equals(Uuid.ZERO_UUID));
     }
@@ -43,7 +45,7 @@ final class ProduceCall {
         return topic.route().id();
     }
 
-    /** The request; it holds references to the batches' memory, which sending or discarding it gives back. */
+    /** Builds the request. It retains the memory of the batches until it is sent or discarded. */
     ProduceRequestData request(short version, Acks acks, int timeoutMs, Optional<String> transactionalId) {
         ProduceRequestData request = new ProduceRequestData()
                 .setTransactionalId(transactionalId.orElse(null))
@@ -75,10 +77,10 @@ final class ProduceCall {
         return request;
     }
 
-    /** What a broker answered for one batch. */
+    /** The broker's response for one batch. */
     record Answer(Batch batch, PartitionProduceResponse response) {}
 
-    /** The answers, for as many of the batches as there are any. */
+    /** Matches the partition responses to the batches. Batches without a response are omitted. */
     List<Answer> answers(ProduceResponseData response) {
         Map<String, TopicState> byName = new HashMap<>();
         Long2ObjectHashMap<Batch> byPartition = new Long2ObjectHashMap<>();
@@ -103,7 +105,7 @@ final class ProduceCall {
         return answers;
     }
 
-    /** Brokers that the answer names beside leaders. */
+    /** Returns the broker endpoints that accompany the leader hints in a response. */
     static List<BrokerNode> nodes(ProduceResponseData response) {
         return response.nodeEndpoints().stream()
                 .map(n -> new BrokerNode(n.nodeId(), n.host(), n.port(), n.rack() == null ? "" : n.rack()))

@@ -24,42 +24,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends records to a Braid or Kafka cluster. Thread-safe; made for being shared.
+ * A client that publishes records to a Braid or Kafka cluster. The producer is thread-safe, and one instance is meant
+ * to be shared across threads.
  *
- * <p>By default it is idempotent and waits for all in-sync replicas: within the life of a
- * producer a record that it reports as acknowledged is in its partition exactly once, and records of a partition are in the order
- * in which they were sent by one thread, over retries, lost connections and changes of leaders.
+ * <p>Sending is asynchronous. {@link #send(ProducerRecord)} adds the record to a batch and returns. It blocks, for at
+ * most {@code maxBlock}, only if the topic's metadata is not yet known or the buffer is full. The client's event loop
+ * sends the batches, completes futures and invokes callbacks, so callbacks must not block.
  *
- * <p><b>Failures.</b> Whatever may pass is tried again until {@code deliveryTimeout}; what reaches the caller is final for the
- * producer:
+ * <p><b>Ordering.</b> By default, the producer is idempotent and waits for all in-sync replicas. Within the lifetime of
+ * a producer, every acknowledged record is written to its partition exactly once, and the records that one thread sends
+ * to a partition keep their order across retries, lost connections and leader changes.
  *
- * <table>
- * <caption>How a send can fail</caption>
- * <tr><th>exception</th><th>when</th><th>is it safe to send again?</th></tr>
- * <tr><td>{@link BufferFullException}</td><td>no memory within {@code maxBlock}</td><td>yes: nothing was sent</td></tr>
- * <tr><td>TimeoutException, "not known after"</td><td>the topic, or the partition, was not known within {@code maxBlock}</td>
- *     <td>yes</td></tr>
- * <tr><td>TimeoutException, "not acknowledged within"</td><td>{@code deliveryTimeout} is over</td><td>not known: the record may
- *     be in the partition or not; sent again it may be there twice, and after later ones</td></tr>
- * <tr><td>a RetriableException, such as DisconnectException</td><td>{@link ProducerBuilder#retries} is set and exhausted</td>
- *     <td>not known, as with a timeout</td></tr>
- * <tr><td>SerializationException</td><td>a serializer or the partitioner failed</td><td>nothing was sent, but it would fail
- *     again</td></tr>
- * <tr><td>RecordTooLargeException</td><td>the record is above {@code maxRequestBytes}, or alone above what its topic
- *     takes</td><td>nothing was appended, but it would fail again</td></tr>
- * <tr><td>{@link AppendConflictException}</td><td>a {@linkplain #sendIfEndIs condition} does not hold</td><td>nothing was appended, and it
- *     would fail again: read what is new first</td></tr>
- * <tr><td>TopicAuthorizationException, InvalidTopicException, AuthenticationException and their like</td><td>a broker says so</td>
- *     <td>nothing was appended, but it would fail again until that is mended</td></tr>
- * <tr><td>UnknownProducerIdException</td><td>a broker before Kafka 2.5 forgot this producer while an attempt was in doubt</td>
- *     <td>not known, as with a timeout</td></tr>
- * <tr><td>InterruptException</td><td>the thread was interrupted while it waited; its interrupt is set again</td><td>yes</td></tr>
- * <tr><td>IllegalStateException</td><td>the producer was closed: before the send, thrown; with the record under way, as its
- *     outcome</td><td>thrown: nothing was sent; as outcome: not known</td></tr>
+ * <p><b>Errors.</b> The producer retries retriable errors until {@code deliveryTimeout} expires. It does not retry an
+ * error that it has reported to you:
+ * <table> <caption>How a send can fail</caption>
+ * <tr><th>Exception</th><th>Cause</th><th>Safe to resend?</th></tr>
+ * <tr><td>{@link BufferFullException}</td><td>No buffer memory became available within {@code maxBlock}.</td><td>Yes.
+ * Nothing was sent.</td></tr>
+ * <tr><td>TimeoutException, "not known after"</td><td>The topic or partition was not found within
+ * {@code maxBlock}.</td> <td>Yes.</td></tr>
+ * <tr><td>TimeoutException, "not acknowledged within"</td><td>{@code deliveryTimeout} expired.</td><td>The record may
+ * or may not have been written. Resending can duplicate it and place it after later records.</td></tr>
+ * <tr><td>A RetriableException, such as DisconnectException</td><td>The limit set with {@link ProducerBuilder#retries}
+ * was reached.</td> <td>The record may or may not have been written.</td></tr>
+ * <tr><td>SerializationException</td><td>A serializer or the partitioner failed.</td><td>Nothing was sent, but it would
+ * fail again.</td></tr>
+ * <tr><td>RecordTooLargeException</td><td>The record exceeds {@code maxRequestBytes} or the topic's size
+ * limit.</td><td>Nothing was written, but it would fail again.</td></tr>
+ * <tr><td>{@link AppendConflictException}</td><td>The condition of a {@linkplain #sendIfEndIs conditional append} was
+ * not met.</td><td>Nothing was written, and it would fail again. Read the new records first.</td></tr>
+ * <tr><td>TopicAuthorizationException, InvalidTopicException, AuthenticationException and similar</td><td>A broker
+ * rejected the request.</td> <td>Nothing was written, but it would fail again until you fix the cause.</td></tr>
+ * <tr><td>UnknownProducerIdException</td><td>A broker older than Kafka 2.5 lost this producer's state while the outcome
+ * of an attempt was unknown.</td> <td>The record may or may not have been written.</td></tr>
+ * <tr><td>InterruptException</td><td>The thread was interrupted while blocked. Its interrupt status is
+ * restored.</td><td>Yes.</td></tr>
+ * <tr><td>IllegalStateException</td><td>The producer was closed, either before the send (the exception is thrown) or
+ * before the acknowledgment (it is the result of the send).</td><td>If thrown, nothing was sent. Otherwise the record
+ * may or may not have been written.</td></tr>
  * </table>
  *
- * @param <K> of keys
- * @param <V> of values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public final class Producer<K, V> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Producer.class);
@@ -82,7 +88,7 @@ public final class Producer<K, V> implements AutoCloseable {
 
     private record Flush(long upTo, CompletableFuture<Void> done) {}
 
-    /** @param transactionalId makes a producer whose records are all sent in transactions */
+    /** @param transactionalId if present, the producer sends all records in transactions */
     Producer(ProducerBuilder<K, V> builder, Optional<String> transactionalId) {
         config = builder.config();
         encoder = new RecordEncoder<>(
@@ -112,7 +118,7 @@ public final class Producer<K, V> implements AutoCloseable {
         transactions.ifPresent(of -> cluster.eventLoop().execute(() -> of.start(sender)));
     }
 
-    /** Of a producer that has some. */
+    /** Must be called only on a transactional producer. */
     Transactions transactions() {
         return transactions.orElseThrow();
     }
@@ -121,7 +127,6 @@ public final class Producer<K, V> implements AutoCloseable {
         return config;
     }
 
-    /** The client's own thread. */
     EventLoop eventLoop() {
         return cluster.eventLoop();
     }
@@ -141,9 +146,9 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /**
-     * A producer in the making, with Kafka's defaults where there are such.
+     * Returns a builder that starts with Kafka's defaults wherever Kafka has an equivalent setting.
      *
-     * @param bootstrap {@code host:port}, several separated by commas
+     * @param bootstrap a comma-separated list of {@code host:port} pairs
      */
     public static <K, V> ProducerBuilder<K, V> builder(
             String bootstrap, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
@@ -151,12 +156,13 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Sends a record, that is, puts it into a batch: returns as soon as that is done, which takes up to {@code maxBlock} when
-     * the topic is not known yet or memory is full; on the client's own thread (in callbacks) it never waits.
+     * Sends a record asynchronously. The method returns as soon as the record has been added to a batch. It blocks for
+     * up to {@code maxBlock} if the topic's metadata is not yet known or the buffer is full, except on the client's
+     * event loop (in callbacks), where it never blocks.
      *
-     * @return completes on the event loop when the record is acknowledged, or has failed as the table above says: it never
-     *     throws but for the case below. What hangs on it must not block
-     * @throws IllegalStateException when the producer is closed
+     * @return a future that completes on the event loop when the record is acknowledged, or fails with one of the
+     *     errors listed in the {@linkplain Producer class description}. Dependent stages must not block.
+     * @throws IllegalStateException if the producer is closed; all other errors are reported through the future
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord<K, V> record) {
         SendFuture future = new SendFuture();
@@ -165,31 +171,37 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /**
-     * As {@link #send(ProducerRecord)}, with less garbage. A failure before the record is in a batch is told on this thread, before
-     * the method returns.
+     * Sends a record like {@link #send(ProducerRecord)}, but reports the result to a callback, which allocates less. If
+     * the send fails before the record is added to a batch, the callback runs on the calling thread before this method
+     * returns.
      *
-     * @throws IllegalStateException when the producer is closed
+     * @throws IllegalStateException if the producer is closed
      */
     public void send(ProducerRecord<K, V> record, SendCallback callback) {
         doSend(record, callback);
     }
 
     /**
-     * Sends a record that is appended only if its partition ends at an offset, that is, if nobody has written there since the caller read up to it. For
-     * those who decide by what a partition holds, such as a topic for each order or account: of several writers that decide at the same time one succeeds, and
-     * the others read what is new and decide again.
+     * Sends a record that is appended only if its partition ends at the given offset, that is, if nobody has written
+     * since your last read. Use it for optimistic concurrency control, for example with one topic per order or account:
+     * one of several concurrent writers succeeds, and the others read the new records and decide again.
      *
-     * <p>The record has to say its partition, by number or key, unless its topic has only one. It is in a batch of its own, and what is sent to the partition
-     * after it waits for its outcome. When an answer is lost, the record is sent again as any other, and is a success if it was appended the first time. After
-     * a TimeoutException ("not acknowledged within") it is not known whether it was; the same call may then be made again, since it appends at most once: if it fails
-     * with a conflict, the record at that offset tells who was first.
+     * <p>The record must identify its partition by number or by key, unless the topic has a single partition. It is
+     * sent in a separate batch, and later records for the partition wait for its result. If the response is lost, the
+     * producer retries as usual, and the send succeeds if the first attempt was appended.
      *
-     * @param end the offset that the record is to have: that of the last one read plus 1, 0 in an empty partition. Aborted transactions and
-     *     the marks that end transactions have offsets too, so use a consumer's position
-     * @return fails as the table above says, with an {@link AppendConflictException} when the partition ends elsewhere, and with an
-     *     UnsupportedVersionException when not all brokers know conditions: Apache Kafka, and Braid below {@code metadata.version} 8
-     * @throws IllegalStateException when the producer is closed, or does not wait for all in-sync replicas
-     * @throws IllegalArgumentException when {@code end} is negative
+     * <p>After a TimeoutException ("not acknowledged within"), the record may or may not have been appended. You can
+     * safely repeat the call, because it appends at most once. If it then fails with a conflict, read the record at
+     * that offset to see which writer won.
+     *
+     * @param end the offset that the record must get: the offset of the last record read plus 1, or 0 for an empty
+     *     partition. Aborted records and transaction markers also occupy offsets, so use the consumer's position.
+     * @return a future that fails with an {@link AppendConflictException} if the partition ends at another offset,
+     *     with an UnsupportedVersionException if the cluster does not support conditional appends (Apache Kafka, and
+     *     Braid below {@code metadata.version} 8), or with one of the errors listed in the {@linkplain Producer class
+     *     description}
+     * @throws IllegalStateException if the producer is closed, is not idempotent, or does not use {@link Acks#ALL}
+     * @throws IllegalArgumentException if {@code end} is negative
      */
     public CompletableFuture<RecordMetadata> sendIfEndIs(long end, ProducerRecord<K, V> record) {
         SendFuture future = new SendFuture();
@@ -198,10 +210,10 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /**
-     * As {@link #sendIfEndIs(long, ProducerRecord)}, for records of one partition that are appended together, or none of them. They have to fit into {@code
-     * maxRequestBytes} and the topic's {@code max.message.bytes}.
+     * Like {@link #sendIfEndIs(long, ProducerRecord)}, but appends several records to one partition atomically.
+     * Together they must fit within {@code maxRequestBytes} and the topic's {@code max.message.bytes}.
      *
-     * @throws IllegalArgumentException also when there are no records
+     * @throws IllegalArgumentException if {@code end} is negative or {@code records} is empty
      */
     public CompletableFuture<List<RecordMetadata>> sendIfEndIs(long end, List<ProducerRecord<K, V>> records) {
         TogetherFuture future = new TogetherFuture(records.size());
@@ -214,13 +226,13 @@ public final class Producer<K, V> implements AutoCloseable {
             throw new IllegalStateException("the producer is closed");
         }
         if (config.acks() != Acks.ALL) {
-            throw new IllegalStateException("a condition needs acks ALL, not " + config.acks());
+            throw new IllegalStateException("a conditional append requires acks ALL, not " + config.acks());
         }
         if (!config.idempotent()) {
             throw new IllegalStateException("a conditional append requires idempotence");
         }
         if (end < 0 || given.isEmpty()) {
-            throw new IllegalArgumentException(end < 0 ? "no partition ends at " + end : "no records");
+            throw new IllegalArgumentException(end < 0 ? "the end offset must not be negative: " + end : "a conditional append requires at least one record");
         }
         List<ProducerRecord<K, V>> records =
                 given.stream().map(interceptors::onSend).toList();
@@ -257,7 +269,7 @@ public final class Producer<K, V> implements AutoCloseable {
                     listeners.get(appends.size())));
         }
         if (appends.stream().map(SharedAccumulator.Append::place).distinct().count() > 1) {
-            throw new IllegalArgumentException("a condition is about one partition, and these records are for several");
+            throw new IllegalArgumentException("the records of a conditional append must all belong to one partition");
         }
         encoder.checkSize(bytes);
         conditions.check(maxBlockNs);
@@ -267,7 +279,7 @@ public final class Producer<K, V> implements AutoCloseable {
         sender.wake();
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same record is what "nothing changed" means
+    @SuppressWarnings("ReferenceEquality") // the same instance means that the record is unchanged
     private void doSend(ProducerRecord<K, V> given, SendCallback callback) {
         if (closed) {
             throw new IllegalStateException("the producer is closed");
@@ -308,7 +320,7 @@ public final class Producer<K, V> implements AutoCloseable {
         }
     }
 
-    /** An append that waits for memory, at most so long, and wakes who may make some. */
+    /** An append that waits up to the given time for memory, and wakes the sender so that it frees some. */
     @FunctionalInterface
     private interface WaitingAppend {
         Accumulator.Appended run(long maxWaitNs, Runnable wake) throws InterruptedException;
@@ -321,7 +333,7 @@ public final class Producer<K, V> implements AutoCloseable {
         metrics.onBlocked(System.nanoTime() - startNs);
         if (appended == Accumulator.Appended.NO_MEMORY) {
             throw new BufferFullException(
-                    "no room for a record within " + config.maxBlock() + ", bufferBytes=" + config.bufferBytes());
+                    "no buffer memory became available within " + config.maxBlock() + ", bufferBytes=" + config.bufferBytes());
         }
         return appended;
     }
@@ -336,8 +348,9 @@ public final class Producer<K, V> implements AutoCloseable {
     // ---- flush and close
 
     /**
-     * Sends what was sent before this call without waiting for more. Completes on the event loop when the outcome of all of it is
-     * known and its listeners were told; it never fails: each record has its own outcome.
+     * Makes all buffered records ready to send immediately, regardless of linger. The future completes on the event
+     * loop once every record sent before this call has completed and its callback has run. It never fails, because each
+     * record reports its own result.
      */
     public CompletableFuture<Void> flushAsync() {
         Flush flush = new Flush(shared.flush(), new CompletableFuture<>());
@@ -348,14 +361,16 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /**
-     * As {@link #flushAsync}, and waits for it, at most {@code deliveryTimeout} and what an answer takes.
+     * Calls {@link #flushAsync} and blocks until it completes, for at most {@code deliveryTimeout} plus the request
+     * timeout.
      *
-     * @throws InterruptException when the thread is interrupted, which it is then again; what was sent goes on
-     * @throws IllegalStateException in a callback: it would wait for itself
+     * @throws InterruptException if the thread is interrupted; its interrupt status is restored, and the records
+     *     are still sent
+     * @throws IllegalStateException if called from a callback, where it would deadlock
      */
     public void flush() {
         if (cluster.eventLoop().inEventLoop()) {
-            throw new IllegalStateException("flush must not be called on the client's own thread");
+            throw new IllegalStateException("flush must not be called on the client's event loop, for example from a callback");
         }
         await(flushAsync(), config.deliveryTimeout().plus(config.client().requestTimeout()));
     }
@@ -382,18 +397,19 @@ public final class Producer<K, V> implements AutoCloseable {
         }
     }
 
-    /** As {@link #close(Duration)} with {@code deliveryTimeout}. */
+    /** Calls {@link #close(Duration)} with {@code deliveryTimeout} as the limit. */
     @Override
     public void close() {
         close(config.deliveryTimeout());
     }
 
     /**
-     * Takes no more records, waits until those under way are acknowledged, at most {@code limit}, and ends. What is then not
-     * acknowledged fails with an IllegalStateException. A second call does nothing. In a callback it does not wait.
+     * Closes the producer. It stops accepting records and blocks for up to {@code limit} until all outstanding records
+     * have completed. Records that are still unacknowledged then fail with an IllegalStateException. If called from a
+     * callback, this method does not block. Further calls have no effect.
      *
-     * @return whether everything was acknowledged or had failed before the limit
-     * @throws InterruptException when the thread is interrupted while it waits: the producer is closed all the same
+     * @return true if every record was acknowledged or failed within the limit
+     * @throws InterruptException if the thread is interrupted while blocked; the producer is still closed
      */
     public boolean close(Duration limit) {
         if (closed) {
@@ -426,19 +442,21 @@ public final class Producer<K, V> implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-            log.warn("the client's thread did not take the close", e);
+            log.warn("event loop did not finish closing the producer", e);
         }
     }
 
-    // ---- what is known
+    // ---- metadata
 
     /**
-     * Learns topics in advance, thousands in a request. Without it the first record to each topic waits for an answer of a broker.
-     * Topics that do not exist are created where that is allowed, as by a record. Returns at once.
+     * Fetches the metadata of topics in advance, thousands per request, and returns immediately. Otherwise, the first
+     * send to each topic blocks for a round trip to a broker. As with a send, missing topics are created if automatic
+     * creation is allowed.
      *
-     * @return completes on the event loop when all are known. Fails with the first failure: a TimeoutException after {@code
-     *     maxBlock}, or what the topic's records would fail with; the others are learnt all the same, and trying again is safe
-     * @throws IllegalStateException when the producer is closed
+     * @return a future that completes on the event loop when all topics are known. It fails with the first error: a
+     *     TimeoutException after {@code maxBlock}, or the error that a send to the topic would report. The other topics
+     *     are still fetched, and it is safe to retry.
+     * @throws IllegalStateException if the producer is closed
      */
     public CompletableFuture<Void> prepare(Collection<String> names) {
         if (closed) {
@@ -447,10 +465,12 @@ public final class Producer<K, V> implements AutoCloseable {
         return topics.prepare(new LinkedHashSet<>(names), config.maxBlock().toNanos());
     }
 
-    /** How many partitions a topic has, learning the topic if need be; blocks at most {@code maxBlock}.
+    /**
+     * Returns the number of partitions of a topic. Blocks for up to {@code maxBlock} if the topic's metadata has to be
+     * fetched.
      *
-     * @throws TimeoutException when it is not known by then; trying again is safe
-     * @throws InterruptException when the thread is interrupted, which it is then again
+     * @throws TimeoutException if the metadata is not available in time; it is safe to retry
+     * @throws InterruptException if the thread is interrupted; its interrupt status is restored
      */
     public int partitionCount(String topic) {
         try {
@@ -461,12 +481,12 @@ public final class Producer<K, V> implements AutoCloseable {
         }
     }
 
-    /** Memory that records hold, in bytes. */
+    /** Returns the memory used by buffered records, in bytes. */
     public long bufferedBytes() {
         return shared.usedBytes();
     }
 
-    /** The map of the cluster as the producer has it. */
+    /** Returns the producer's current routing table. */
     public RoutingTable routing() {
         return cluster.routing();
     }

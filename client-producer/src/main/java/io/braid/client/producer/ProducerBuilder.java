@@ -10,14 +10,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Collects how a producer works; see {@link ProducerConfig} for what each setting means. Not thread-safe. */
+/**
+ * Builds a {@link Producer} or a {@link TransactionalProducer}. See {@link ProducerConfig} for the meaning of each
+ * setting. Not thread-safe.
+ */
 public final class ProducerBuilder<K, V> {
     private final ClientConfig.Builder client;
     private final Serializer<K> keySerializer;
     private final Serializer<V> valueSerializer;
     private final List<ProducerInterceptor<K, V>> interceptors = new ArrayList<>();
     private Partitioner partitioner = Partitioner.byKey();
-    private MeterRegistry registry = new CompositeMeterRegistry(); // which, without others in it, counts nothing
+    private MeterRegistry registry = new CompositeMeterRegistry(); // an empty composite registry records nothing
     private Acks acks = Acks.ALL;
     private Optional<Boolean> idempotent = Optional.empty();
     private int retries = Integer.MAX_VALUE;
@@ -38,7 +41,7 @@ public final class ProducerBuilder<K, V> {
         this.valueSerializer = Objects.requireNonNull(valueSerializer, "valueSerializer");
     }
 
-    /** Sets how the cluster is reached: client id, time-outs, TLS, login, the thread to use. */
+    /** Configures the connection to the cluster: client id, timeouts, TLS, authentication and event loop. */
     public ProducerBuilder<K, V> client(Consumer<ClientConfig.Builder> settings) {
         settings.accept(client);
         return this;
@@ -56,8 +59,9 @@ public final class ProducerBuilder<K, V> {
     }
 
     /**
-     * Limits how often a batch is resent. By default, only {@code deliveryTimeout} limits retries. A limit also turns off the
-     * metadata watch, which announces leaders before they accept writes and would use up retries on a new topic.
+     * Limits the number of times a batch is resent. By default, only {@code deliveryTimeout} limits retries. Setting a
+     * limit also disables the metadata watch, which announces leaders before they accept writes and would therefore use
+     * up retries on a new topic.
      */
     public ProducerBuilder<K, V> retries(int count) {
         retries = count;
@@ -82,14 +86,17 @@ public final class ProducerBuilder<K, V> {
         return this;
     }
 
-    /** Batches that are not full wait so long for more, always. Zero sends at once. */
+    /** Sets a fixed time for which a batch that is not full waits for more records. Zero sends immediately. */
     public ProducerBuilder<K, V> linger(Duration time) {
         linger = time;
         adaptiveLinger = false;
         return this;
     }
 
-    /** Batches wait only while another request to the same broker is on its way, and at most so long. The default: 5 ms. */
+    /**
+     * Lets a batch wait for more records only while another request to the same broker is in flight, and for at most
+     * the given time. This is the default, with a limit of 5 ms.
+     */
     public ProducerBuilder<K, V> adaptiveLinger(Duration most) {
         linger = most;
         adaptiveLinger = true;
@@ -101,7 +108,10 @@ public final class ProducerBuilder<K, V> {
         return this;
     }
 
-    /** How long a send may wait for memory or a topic; {@link Duration#ZERO} fails at once. */
+    /**
+     * Sets how long a send may block waiting for buffer memory or topic metadata. With {@link Duration#ZERO}, the send
+     * fails instead of blocking.
+     */
     public ProducerBuilder<K, V> maxBlock(Duration limit) {
         maxBlock = limit;
         return this;
@@ -122,52 +132,57 @@ public final class ProducerBuilder<K, V> {
         return this;
     }
 
-    /** Called in the order in which they were added. */
+    /** Adds an interceptor. Interceptors are called in the order in which they were added. */
     public ProducerBuilder<K, V> interceptor(ProducerInterceptor<K, V> interceptor) {
         interceptors.add(Objects.requireNonNull(interceptor, "interceptor"));
         return this;
     }
 
-    /** Where the producer's meters go: {@code braid.producer.*}, tagged with the client id. */
+    /**
+     * Sets the registry for the producer's metrics. They are named {@code braid.producer.*} and tagged with the client
+     * id.
+     */
     public ProducerBuilder<K, V> metrics(MeterRegistry meters) {
         registry = Objects.requireNonNull(meters, "metrics");
         return this;
     }
 
     /**
-     * A producer that begins to connect, and returns at once: that a cluster cannot be reached shows in sends.
+     * Creates the producer, which connects in the background. This method does not block; an unreachable cluster causes
+     * sends to fail.
      *
-     * @throws IllegalArgumentException naming the setting that is out of its range
+     * @throws IllegalArgumentException if a setting is out of range
      */
     public Producer<K, V> build() {
         return new Producer<>(this, Optional.empty());
     }
 
     /**
-     * How long a transaction may be open before the cluster aborts it and fences its producer; at most the brokers' {@code
-     * transaction.max.timeout.ms}.
+     * Sets how long a transaction may stay open before the cluster aborts it and fences the producer. Must not exceed
+     * the brokers' {@code transaction.max.timeout.ms}.
      */
     public ProducerBuilder<K, V> transactionTimeout(Duration limit) {
         if (limit.toMillis() < 1 || limit.toMillis() > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("transactionTimeout must be 1 ms to 24 days: " + limit);
+            throw new IllegalArgumentException("transactionTimeout must be between 1 ms and 24 days: " + limit);
         }
         transactionTimeout = limit;
         return this;
     }
 
     /**
-     * A producer that sends all its records in transactions. It begins to take its id at once, which fences an earlier producer
-     * that has it, and aborts what that had open.
+     * Creates a producer that sends all records in transactions. It immediately starts to initialize its transactional
+     * id, which fences any earlier producer with the same id and aborts that producer's open transaction.
      *
-     * @param transactionalId names the producer over restarts: one for each instance of an application that runs at a time
-     * @throws IllegalArgumentException naming the setting that is out of its range
+     * @param transactionalId identifies the producer across restarts; each concurrently running instance of an
+     *     application needs its own
+     * @throws IllegalArgumentException if a setting is out of range
      */
     public TransactionalProducer<K, V> buildTransactional(String transactionalId) {
         if (transactionalId.isEmpty()) {
             throw new IllegalArgumentException("transactionalId must not be empty");
         }
         if (acks != Acks.ALL) {
-            throw new IllegalArgumentException("transactions need acks ALL: " + acks);
+            throw new IllegalArgumentException("transactions require acks ALL, not " + acks);
         }
         if (!idempotent.orElse(true)) {
             throw new IllegalArgumentException("transactions require idempotence");
@@ -179,7 +194,7 @@ public final class ProducerBuilder<K, V> {
         return transactionTimeout;
     }
 
-    /** What is set by now; throws as {@link #build}. */
+    /** Returns the current settings, validated as in {@link #build}. */
     public ProducerConfig config() {
         return new ProducerConfig(
                 client.build(),

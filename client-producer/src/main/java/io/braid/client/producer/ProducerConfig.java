@@ -5,24 +5,28 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How a producer works. Immutable.
+ * The settings of a producer. Immutable.
  *
- * @param client how the cluster is reached
- * @param acks which replicas must have a record
- * @param batchBytes a batch is sent before it would become larger, unless it is a single record; at least 1 KB
- * @param maxRequestBytes likewise for the batches of one request; a larger record is refused
- * @param bufferBytes memory for records that are not acknowledged yet, what they cost on the heap included; compressed
- *     copies of what is in flight come on top
+ * @param client the connection settings
+ * @param acks the replicas that must acknowledge a record
+ * @param batchBytes the maximum size of a batch, unless it holds a single record; at least 1 KB
+ * @param maxRequestBytes the maximum total size of the batches in one request; a larger record is rejected
+ * @param bufferBytes the memory for unacknowledged records, including their heap overhead but excluding compressed
+ *     copies of in-flight batches
  * @param linger how long a batch may wait for more records
- * @param adaptiveLinger whether a batch waits only while another request to the same broker is on its way, so that lone
- *     records leave at once; without, every batch that is not full waits {@code linger}
- * @param compression of batches
- * @param maxBlock how long a send may wait for memory or for a topic to be known; zero fails at once
- * @param deliveryTimeout from a record's send to its failure, whatever happens; not below the request timeout and linger
- * @param maxRequestsInFlight to one broker, 1 to 5: brokers know repetitions among the last five batches
- * @param idempotent whether brokers discard duplicate batches; requires {@link Acks#ALL}. Without idempotence, a retry can
- *     duplicate records, and can reorder the batches of a partition unless {@code maxRequestsInFlight} is 1
- * @param retries how often a batch is resent after a retriable error or a lost connection, within {@code deliveryTimeout}
+ * @param adaptiveLinger if true, a batch waits only while another request to the same broker is in flight, so an
+ *     isolated record is sent immediately; if false, every batch that is not full waits for {@code linger}
+ * @param compression the compression codec for batches
+ * @param maxBlock how long a send may block waiting for buffer memory or topic metadata; zero fails instead of
+ *     blocking
+ * @param deliveryTimeout the maximum time from a send to its success or failure; at least the request timeout plus
+ *     {@code linger}
+ * @param maxRequestsInFlight the maximum number of in-flight requests per broker, from 1 to 5, because brokers
+ *     detect duplicates only among the last five batches
+ * @param idempotent whether brokers discard duplicate batches; requires {@link Acks#ALL}. Without idempotence, a
+ *     retry can duplicate records, and can reorder the batches of a partition unless {@code maxRequestsInFlight} is 1.
+ * @param retries the maximum number of times a batch is resent after a retriable error or a lost connection, within
+ *     {@code deliveryTimeout}
  */
 public record ProducerConfig(
         ClientConfig client,
@@ -63,7 +67,10 @@ public record ProducerConfig(
         }
     }
 
-    /** Retries until {@code deliveryTimeout}, and is idempotent if {@code acks} is {@link Acks#ALL}. */
+    /**
+     * Creates settings that retry until {@code deliveryTimeout} and enable idempotence if {@code acks} is
+     * {@link Acks#ALL}.
+     */
     public ProducerConfig(
             ClientConfig client,
             Acks acks,
@@ -92,7 +99,9 @@ public record ProducerConfig(
                 Integer.MAX_VALUE);
     }
 
-    /** Is idempotent, waits for all in-sync replicas, and retries until {@code deliveryTimeout}. */
+    /**
+     * Creates settings that enable idempotence, wait for all in-sync replicas, and retry until {@code deliveryTimeout}.
+     */
     public ProducerConfig(
             ClientConfig client,
             int batchBytes,

@@ -1,22 +1,22 @@
 package io.braid.client.producer;
 
 /**
- * By which brokers know repetitions. Immutable.
+ * The producer id and epoch that brokers use to detect duplicates. Immutable.
  *
- * @param transactional whether what is sent in its name belongs to a transaction
+ * @param transactional whether batches sent with this identity belong to a transaction
  */
 record ProducerIdentity(long id, short epoch, boolean transactional) {
     static final ProducerIdentity NONE = new ProducerIdentity(-1, (short) -1);
 
-    /** Of a producer that is not idempotent: it has no id, and needs none. */
+    /** The identity of a non-idempotent producer, which needs no id. */
     static final ProducerIdentity ANONYMOUS = new ProducerIdentity(-1, (short) -2);
 
-    /** Of a producer without transactions. */
+    /** Creates a non-transactional identity. */
     ProducerIdentity(long id, short epoch) {
         this(id, epoch, false);
     }
 
-    /** Whether there are no more epochs to go to: then a new id is needed. */
+    /** Returns whether the epochs are exhausted, so that a new producer id is needed. */
     boolean isLast() {
         return epoch == Short.MAX_VALUE;
     }

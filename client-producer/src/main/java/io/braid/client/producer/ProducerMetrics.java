@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What a producer counts: for each batch or request, never for each record. Thread-safe. */
+/** The producer's metrics. They are updated per batch or request, never per record. Thread-safe. */
 final class ProducerMetrics {
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
@@ -39,15 +39,15 @@ final class ProducerMetrics {
                 .tags(tags)
                 .register(registry));
         errors = keep(Counter.builder("braid.producer.errors")
-                .description("Records that failed for good")
+                .description("Records that failed permanently")
                 .tags(tags)
                 .register(registry));
         retries = keep(Counter.builder("braid.producer.retries")
-                .description("Batches that a broker refused, or did not answer, and that were kept for another attempt")
+                .description("Batches queued for a retry after an error or a missing response")
                 .tags(tags)
                 .register(registry));
         epochs = keep(Counter.builder("braid.producer.ids")
-                .description("Producer ids asked for: the first, and one when all epochs of an id are used up")
+                .description("Producer ids requested: one at startup, and one whenever the epochs of an id are exhausted")
                 .tags(tags)
                 .register(registry));
         batchBytes = keep(DistributionSummary.builder("braid.producer.batch.size")
@@ -56,28 +56,28 @@ final class ProducerMetrics {
                 .tags(tags)
                 .register(registry));
         requestBatches = keep(DistributionSummary.builder("braid.producer.request.batches")
-                .description("Batches in a request")
+                .description("Batches per request")
                 .tags(tags)
                 .register(registry));
         requests = keep(Timer.builder("braid.producer.request.latency")
-                .description("From sending a request to its answer")
+                .description("Time from sending a request to receiving its response")
                 .tags(tags)
                 .register(registry));
         blocked = keep(Timer.builder("braid.producer.blocked")
-                .description("How long sends waited for memory")
+                .description("Time that sends were blocked waiting for buffer memory")
                 .tags(tags)
                 .register(registry));
     }
 
-    /** Adds what is read when it is asked for. */
+    /** Registers the gauges. */
     void gauges(String clientId, Supplier<Number> usedBytes, Supplier<Number> partitions) {
         keep(Gauge.builder("braid.producer.buffer.used", usedBytes)
-                .description("Memory that records hold")
+                .description("Memory used by buffered records")
                 .baseUnit("bytes")
                 .tags("client.id", clientId)
                 .register(registry));
         keep(Gauge.builder("braid.producer.partitions.active", partitions)
-                .description("Partitions with records that are not acknowledged")
+                .description("Partitions with unacknowledged records")
                 .tags("client.id", clientId)
                 .register(registry));
     }
@@ -117,7 +117,7 @@ final class ProducerMetrics {
         blocked.record(waitedNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Takes the meters out of the registry. */
+    /** Removes the meters from the registry. */
     void close() {
         meters.forEach(registry::remove);
     }

@@ -7,12 +7,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * What is sent. Immutable, as far as key, value and headers are.
+ * A record to send. Immutable if its key, value and headers are.
  *
- * @param partition where it goes; empty leaves that to the producer's {@link Partitioner}
- * @param timestampMs milliseconds since the epoch; empty takes the time of the send
- * @param key may be null
- * @param value may be null, which deletes the key in a compacted topic
+ * @param partition the target partition, or empty to let the producer's {@link Partitioner} choose
+ * @param timestampMs milliseconds since the epoch, or empty to use the time of the send
+ * @param key the key, which may be null
+ * @param value the value, which may be null; a null value deletes the key in a compacted topic
  */
 public record ProducerRecord<K, V>(
         String topic, OptionalInt partition, OptionalLong timestampMs, K key, V value, List<RecordHeader> headers) {

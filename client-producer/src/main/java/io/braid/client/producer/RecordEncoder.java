@@ -3,14 +3,16 @@ package io.braid.client.producer;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
 
-/** Makes bytes of keys and values, and chooses partitions. Thread-safe as far as what the application gave is. */
+/**
+ * Serializes keys and values, and chooses partitions. Thread-safe if the application's serializers and partitioner are.
+ */
 final class RecordEncoder<K, V> {
     private final Serializer<K> keySerializer;
     private final Serializer<V> valueSerializer;
     private final Partitioner partitioner;
     private final int maxBytes;
 
-    /** @param maxBytes of records that are sent together */
+    /** @param maxBytes the maximum size of records that are sent together */
     RecordEncoder(Serializer<K> keySerializer, Serializer<V> valueSerializer, Partitioner partitioner, int maxBytes) {
         this.keySerializer = keySerializer;
         this.valueSerializer = valueSerializer;
@@ -30,24 +32,24 @@ final class RecordEncoder<K, V> {
         try {
             return serializer.serialize(topic, data);
         } catch (RuntimeException e) {
-            throw new SerializationException("cannot serialize for topic " + topic, e);
+            throw new SerializationException("cannot serialize a record for topic " + topic, e);
         }
     }
 
-    /** The most that a record can take, without the header of its batch. */
+    /** Returns an upper bound on the size of a record, excluding the batch header. */
     long sizeOf(ProducerRecord<K, V> record, byte[] key, byte[] value) {
         return RecordFormat.bodySize(Integer.MAX_VALUE, Long.MAX_VALUE, key, value, record.headers());
     }
 
-    /** @throws RecordTooLargeException when records of this size, with their header, are too many for a request */
+    /** @throws RecordTooLargeException if records of this size plus a batch header do not fit in a request */
     void checkSize(long bytes) {
         if (bytes + BatchWriter.HEADER_BYTES > maxBytes) {
             throw new RecordTooLargeException(
-                    "record of " + (bytes + BatchWriter.HEADER_BYTES) + " bytes, maxRequestBytes=" + maxBytes);
+                    "a record of " + (bytes + BatchWriter.HEADER_BYTES) + " bytes exceeds maxRequestBytes=" + maxBytes);
         }
     }
 
-    /** The partition that a record names or that its key has; else {@link Partitioner#STICKY}. */
+    /** Returns the record's explicit partition or the partitioner's choice, which may be {@link Partitioner#STICKY}. */
     int partition(ProducerRecord<K, V> record, TopicState topic, byte[] key) {
         if (record.partition().isPresent()) {
             return record.partition().getAsInt();
@@ -60,17 +62,16 @@ final class RecordEncoder<K, V> {
             throw new SerializationException("the partitioner failed for topic " + topic.name, e);
         }
         if (chosen != Partitioner.STICKY && (chosen < 0 || chosen >= count)) {
-            throw new SerializationException("the partitioner chose " + chosen + " of " + count + " partitions");
+            throw new SerializationException("the partitioner chose partition " + chosen + ", but the topic has " + count + " partitions");
         }
         return chosen;
     }
 
-    /** The same where a partition must not be left to chance. */
+    /** Returns the partition for a conditional append, which must not be chosen at random. */
     int certainPartition(ProducerRecord<K, V> record, TopicState topic, byte[] key) {
         int chosen = topic.route().partitionCount() == 1 ? 0 : partition(record, topic, key);
         if (chosen == Partitioner.STICKY) {
-            throw new IllegalArgumentException("a condition is about one partition: say which of "
-                    + topic.route().partitionCount() + " of " + topic.name + ", or give the record a key");
+            throw new IllegalArgumentException("a conditional append requires a specific partition, but topic " + topic.name + " has " + topic.route().partitionCount() + "; set the partition or the key of the record");
         }
         return chosen;
     }

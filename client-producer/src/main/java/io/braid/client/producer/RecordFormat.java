@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A record of batch format v2 in place: length, attributes (0), timestamp delta, offset delta, key, value, headers, with
- * varints in zigzag form. Deltas are to the batch's first record. Stateless.
+ * Writes records in batch format v2 in place: length, attributes (0), timestamp delta, offset delta, key, value and
+ * headers, with zigzag varints. Deltas are relative to the first record of the batch. Stateless.
  */
 final class RecordFormat {
     private static final int ATTRIBUTES_BYTES = 1;
 
     private RecordFormat() {}
 
-    /** Bytes of the record behind its length field. */
+    /** Returns the size of a record, excluding its length field. */
     static int bodySize(int offsetDelta, long timestampDelta, byte[] key, byte[] value, List<RecordHeader> headers) {
         long size = ATTRIBUTES_BYTES
                 + sizeOfVarlong(timestampDelta)
@@ -29,12 +29,12 @@ final class RecordFormat {
         return Math.toIntExact(size);
     }
 
-    /** Bytes of a record whose body has this size. */
+    /** Returns the size of a record, including its length field. */
     static int sizeWithLength(int bodySize) {
         return sizeOfVarint(bodySize) + bodySize;
     }
 
-    /** Writes at the buffer's position, which moves. */
+    /** Writes a record at the buffer's position and advances the position. */
     static void write(
             ByteBuffer out,
             int bodySize,

@@ -1,13 +1,13 @@
 package io.braid.client.producer;
 
 /**
- * Where an acknowledged record is.
+ * The location and timestamp of an acknowledged record.
  *
- * @param offset or -1 when the broker found that it had the record already and no longer knows where, or, with {@link
- *     Acks#NONE}, was not asked
- * @param timestampMs the record's, or the broker's where the topic says LogAppendTime
+ * @param offset the record's offset, or -1 if the producer uses {@link Acks#NONE}, or if the broker recognized the
+ *     record as a duplicate but no longer knows its offset
+ * @param timestampMs the record's timestamp, or the broker's if the topic uses LogAppendTime
  */
 public record RecordMetadata(String topic, int partition, long offset, long timestampMs) {
-    /** The offset of a record of which it is not known. */
+    /** The value of {@code offset} when the offset is unknown. */
     public static final long UNKNOWN_OFFSET = -1;
 }

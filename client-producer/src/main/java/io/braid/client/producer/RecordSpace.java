@@ -3,8 +3,8 @@ package io.braid.client.producer;
 import java.util.Optional;
 
 /**
- * Where records are written: runs of bytes in chunks that all partitions of a broker share, and the count of what records cost
- * besides. Guarded by the producer's lock.
+ * Allocates space for records as runs of bytes in chunks that all partitions of a broker share, and accounts for heap
+ * overhead. Guarded by the producer's lock.
  */
 final class RecordSpace {
     private static final int MAX_RUN_BYTES = 16 << 10;
@@ -12,18 +12,21 @@ final class RecordSpace {
     private final BufferPool pool;
     private final int batchBytes;
 
-    /** @param batchBytes a batch's runs do not grow beyond it, unless a single record does */
+    /** @param batchBytes the maximum total size of a batch's runs, unless a single record is larger */
     RecordSpace(BufferPool pool, int batchBytes) {
         this.pool = pool;
         this.batchBytes = batchBytes;
     }
 
-    /** The first run of a batch, of just the size; null when there is no memory. */
+    /** Allocates the first run of a batch with exactly the given size. Returns null if memory is exhausted. */
     Run first(Lane lane, int size) {
         return newRun(lane, size, size);
     }
 
-    /** A run of the batch with room for one more record, the last one or a new one; null when there is no memory. */
+    /**
+     * Returns the batch's last run if the next record fits, and otherwise a new run. Returns null if memory is
+     * exhausted.
+     */
     Run next(Lane lane, Batch batch, int size) {
         Run run = batch.last;
         if (run.limit - run.end >= size) {
@@ -59,7 +62,7 @@ final class RecordSpace {
         return new Run(lane.chunk, lane.chunk.take(size), size);
     }
 
-    /** Ends the writing into a lane's chunk, which is free once no batch has runs in it. */
+    /** Stops writing to a lane's chunk. The chunk is freed once no batch has a run in it. */
     void leave(Lane lane) {
         if (lane.chunk != null) {
             pool.unpin(lane.chunk);
@@ -67,7 +70,7 @@ final class RecordSpace {
         }
     }
 
-    /** Counts bytes on the heap; false when there is no memory. */
+    /** Charges heap bytes. Returns false if memory is exhausted. */
     boolean charge(int bytes) {
         return pool.charge(bytes);
     }
@@ -80,7 +83,7 @@ final class RecordSpace {
         return BatchSplit.halve(batch, pool, headerBytes);
     }
 
-    /** Gives back all that a batch holds. */
+    /** Releases the memory of a batch. */
     void release(Batch batch) {
         for (Run run = batch.first; run != null; run = run.next) {
             pool.unpin(run.chunk);

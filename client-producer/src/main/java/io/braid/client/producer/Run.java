@@ -1,12 +1,12 @@
 package io.braid.client.producer;
 
-/** Bytes of one batch that lie together in a chunk. Guarded by the producer's lock until the batch is closed. */
+/** A contiguous range of a batch's bytes within a chunk. Guarded by the producer's lock until the batch is closed. */
 final class Run {
     final BufferChunk chunk;
     final int from;
-    int end; // of what is written
-    int limit; // of what is set aside
-    Run next; // null for the last
+    int end; // end of the written bytes
+    int limit; // end of the reserved bytes
+    Run next; // null in the last run
 
     Run(BufferChunk chunk, int from, int size) {
         this.chunk = chunk;

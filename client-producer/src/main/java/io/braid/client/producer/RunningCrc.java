@@ -3,24 +3,24 @@ package io.braid.client.producer;
 import java.util.zip.CRC32C;
 
 /**
- * The CRC32C over a batch's records, taken while the batch is written: what was written last is in the processor's cache still, and
- * by the time the batch is sent it is not. Guarded by the producer's lock; when the batch is closed, owned by whoever has it in flight.
+ * Computes the CRC32C of a batch's records while the batch is being written, when the data is still in the CPU cache.
+ * Guarded by the producer's lock until the batch is closed, then owned by the thread that sends it.
  */
 final class RunningCrc {
-    /** So much is written between two looks. */
+    /** The number of bytes written between two checksum updates. */
     static final int STEP_BYTES = 16 << 10;
 
     private final CRC32C crc = new CRC32C();
     private Run run;
-    private int from; // in the run's chunk, of what is not covered yet
-    private int bytes; // covered
+    private int from; // the first position in the run's chunk that is not yet covered
+    private int bytes; // bytes covered
 
     RunningCrc(Run first) {
         run = first;
         from = first.from + BatchWriter.HEADER_BYTES;
     }
 
-    /** Covers all that was written. */
+    /** Extends the checksum over all bytes written so far. */
     void catchUp() {
         while (true) {
             int size = run.end - from;
@@ -37,7 +37,7 @@ final class RunningCrc {
         }
     }
 
-    /** Bytes covered. */
+    /** Returns the number of bytes covered. */
     int bytes() {
         return bytes;
     }

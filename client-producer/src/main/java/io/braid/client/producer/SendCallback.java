@@ -1,12 +1,15 @@
 package io.braid.client.producer;
 
-/** Hears how a send ended, once, on the client's event loop: must not block. */
+/**
+ * Receives the result of a send. It is called exactly once, normally on the client's event loop, and must not block.
+ */
 @FunctionalInterface
 public interface SendCallback {
     /**
-     * Exactly one of the two is null. Records of one partition that were acknowledged are told of in their order.
+     * Called when a send completes. Exactly one argument is null. Acknowledged records of the same partition are
+     * reported in order.
      *
-     * @param failure as the future of {@link Producer#send(ProducerRecord)} would have it
+     * @param failure the exception with which the future of {@link Producer#send(ProducerRecord)} would fail
      */
     void onCompletion(RecordMetadata metadata, Exception failure);
 }

@@ -34,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what the {@link Accumulator} decides: asks for a producer id, sends requests, hands on their answers, tells listeners.
- * Owned by the event loop; {@link #wake} may be called by any thread.
+ * Carries out the {@link Accumulator}'s decisions: obtains a producer id, sends requests, handles responses and invokes
+ * callbacks. Owned by the event loop; any thread may call {@link #wake}.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Sender implements ClusterClient.Listener {
     private static final Logger log = LoggerFactory.getLogger(Sender.class);
     static final int PRODUCE_VERSIONS = 13;
@@ -58,11 +58,14 @@ final class Sender implements ClusterClient.Listener {
     private boolean identityPaused;
     private boolean closed;
 
-    /** Batches that are being compressed; what was taken first is sent first. */
+    /**
+     * The batches of one request while they are being compressed. Requests are sent in the order in which they were
+     * drained.
+     */
     private static final class Packing {
         final List<Batch> batches;
         boolean done;
-        RuntimeException failure; // or null
+        RuntimeException failure; // null unless compression failed
 
         Packing(List<Batch> batches) {
             this.batches = batches;
@@ -88,12 +91,12 @@ final class Sender implements ClusterClient.Listener {
         this.alarm = new Alarm(eventLoop, this::poll);
     }
 
-    /** There is something to send; any thread. */
+    /** Signals that there is something to send. May be called on any thread. */
     void wake() {
         alarm.now();
     }
 
-    /** One look at everything: what expired, what may be sent, when to look again. */
+    /** Runs one pass: expires batches, sends the ready ones, and schedules the next pass. */
     private void poll() {
         if (closed) {
             return;
@@ -118,7 +121,7 @@ final class Sender implements ClusterClient.Listener {
         }
     }
 
-    /** Sends what a broker may get. Returns when to try again if it cannot be reached now. */
+    /** Sends a broker's ready batches. Returns the nanoseconds until the next attempt if the broker is unreachable. */
     private long serve(Lane lane, long nowNs) {
         Optional<BrokerLink> link = cluster.link(lane.broker, nowNs);
         if (link.isEmpty()) {
@@ -127,7 +130,7 @@ final class Sender implements ClusterClient.Listener {
         }
         if (!link.get().ready()) {
             long pauseNs = link.get().retryInNs(nowNs);
-            return pauseNs > 0 ? pauseNs : Long.MAX_VALUE; // on its way, we shall hear of it
+            return pauseNs > 0 ? pauseNs : Long.MAX_VALUE; // while connecting, the link will notify us
         }
         for (List<Batch> batches = shared.drain(lane, nowNs); !batches.isEmpty(); batches = shared.drain(lane, nowNs)) {
             metrics.onRequest(batches.size());
@@ -148,8 +151,8 @@ final class Sender implements ClusterClient.Listener {
         CompressionPool.execute(() -> {
             try {
                 batches.forEach(batch -> BatchWriter.compress(batch, config.compression()));
-            } catch (RuntimeException | LinkageError e) { // a codec's library may be missing
-                one.failure = new ApiException("cannot compress by " + config.compression(), e);
+            } catch (RuntimeException | LinkageError e) { // the codec's library may be missing
+                one.failure = new ApiException("cannot compress with " + config.compression(), e);
             }
             try {
                 eventLoop.execute(() -> packed(lane, one));
@@ -209,7 +212,7 @@ final class Sender implements ClusterClient.Listener {
                 to.send(ApiKeys.PRODUCE.id, version, request, config.client().requestTimeout())
                         .whenComplete((response, failure) -> answered(lane, to, call, response, failure, sentNs));
             }
-        } catch (RuntimeException e) { // not spoken, or not writable
+        } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
             refused(lane, call, e);
         }
     }
@@ -239,7 +242,7 @@ final class Sender implements ClusterClient.Listener {
                 take(accumulator, answer, nowNs);
             }
             if (!all) {
-                RuntimeException reason = new ApiException("the broker's answer leaves a partition out");
+                RuntimeException reason = new ApiException("the broker's response omits a partition");
                 silent.forEach(batch -> accumulator.refused(batch, reason, nowNs));
             }
         });
@@ -257,7 +260,7 @@ final class Sender implements ClusterClient.Listener {
         }
     }
 
-    /** A request that is not answered is done when its connection has taken it. */
+    /** Completes a request with acks=0 once it has been written to the connection. */
     private void written(Lane lane, ProduceCall call, Throwable thrown) {
         if (thrown != null) {
             unanswered(lane, call, Failures.cause(thrown));
@@ -282,7 +285,7 @@ final class Sender implements ClusterClient.Listener {
             return;
         }
         log.debug(
-                "batch refused topic={} partition={} sequence={} attempts={} error={} message={}",
+                "batch rejected topic={} partition={} sequence={} attempts={} error={} message={}",
                 answer.batch().partition.topic.name,
                 answer.batch().partition.partition,
                 answer.batch().sequence,
@@ -293,7 +296,7 @@ final class Sender implements ClusterClient.Listener {
         accumulator.failed(answer.batch(), error, response.errorMessage(), nowNs);
     }
 
-    /** Leaders that errors tell of are learnt first, so that what is kept for another attempt goes there. */
+    /** Applies leader hints before the errors are handled, so that retries go to the new leader. */
     private void hints(ProduceResponseData response, List<ProduceCall.Answer> answers) {
         boolean stale = false;
         for (ProduceCall.Answer answer : answers) {
@@ -349,7 +352,7 @@ final class Sender implements ClusterClient.Listener {
         wake();
     }
 
-    /** Changes what the accumulator holds, and tells what became of records by that. */
+    /** Applies a change to the accumulator and invokes the callbacks of the batches that it completed. */
     void change(java.util.function.Consumer<Accumulator> change) {
         outcomes.tell(shared.change(change));
     }
@@ -366,7 +369,7 @@ final class Sender implements ClusterClient.Listener {
         }
         Optional<BrokerLink> link = cluster.anyLink(nowNs);
         if (link.isEmpty()) {
-            return; // we shall hear of one
+            return; // onReady will wake the sender
         }
         identityAsked = true;
         metrics.onIdentity();
@@ -397,7 +400,7 @@ final class Sender implements ClusterClient.Listener {
                 return;
             }
             if (!(error.exception() instanceof RetriableException)) {
-                log.error("no producer id error={}", error);
+                log.error("cannot obtain a producer id error={}", error);
                 change(accumulator -> accumulator.abandonAll(error.exception(), System.nanoTime()));
             }
         }
@@ -406,7 +409,7 @@ final class Sender implements ClusterClient.Listener {
         wake();
     }
 
-    // ---- what the cluster tells
+    // ---- cluster events
 
     @Override
     public void onRouting(RoutingTable table) {
@@ -427,7 +430,7 @@ final class Sender implements ClusterClient.Listener {
         wake();
     }
 
-    /** Fails what is left. Requests in flight hold their memory until their connections are closed. */
+    /** Fails all remaining batches. In-flight requests keep their memory until their connections are closed. */
     void close() {
         closed = true;
         alarm.cancel();

@@ -3,9 +3,9 @@ package io.braid.client.producer;
 import java.util.Arrays;
 
 /**
- * The next sequence number of each partition of a topic, for the producer's present id and epoch: 4 bytes a partition, in pages
- * that come with the first record and are no longer than they have to be, as there may be a million topics of one partition.
- * Guarded by the producer's lock.
+ * The next sequence number of each partition of a topic, for the current producer id and epoch. Uses 4 bytes per
+ * partition, in pages that are allocated on first use and kept as short as possible, because there may be a million
+ * single-partition topics. Guarded by the producer's lock.
  */
 final class Sequences {
     private static final int PAGE = 1024;
@@ -35,17 +35,17 @@ final class Sequences {
         pages[page][index] = sequence;
     }
 
-    /** All partitions begin at 0 again, as they do in a new epoch. */
+    /** Resets all partitions to 0, as a new epoch requires. */
     void clear() {
         pages = new int[0][];
     }
 
-    /** The sequence {@code by} places after another; they wrap from 2^31-1 to 0. */
+    /** Adds to a sequence number, wrapping from 2^31-1 to 0. */
     static int next(int sequence, int by) {
         return (int) ((sequence + (long) by) & Integer.MAX_VALUE);
     }
 
-    /** Whether {@code a} comes before {@code b}, of sequences that are near each other. */
+    /** Returns whether {@code a} precedes {@code b}, assuming that they are close together. */
     static boolean before(int a, int b) {
         return a != b && ((b - a) & Integer.MAX_VALUE) < 1 << 30;
     }

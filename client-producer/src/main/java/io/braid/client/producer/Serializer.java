@@ -3,24 +3,26 @@ package io.braid.client.producer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Turns keys or values into bytes. Called by the threads that send: must be thread-safe. Kafka's serializers fit by a method
- * reference: {@code kafkaSerializer::serialize}.
+ * Converts keys or values to bytes. It is called on the threads that send, so implementations must be thread-safe. To
+ * use a Kafka serializer, pass {@code kafkaSerializer::serialize}.
  */
 @FunctionalInterface
 public interface Serializer<T> {
     /**
-     * The bytes, or null for a null. The array is read before {@code send} returns, and may be used again then.
+     * Returns the serialized bytes, or null for a null key or value. The producer copies the array before {@code send}
+     * returns, so you can reuse it afterward.
      *
-     * @throws RuntimeException when it cannot be done: the send fails with it as the cause, and nothing is sent
+     * @throws RuntimeException if serialization fails; the send fails with this exception as its cause, and nothing
+     *     is sent
      */
     byte[] serialize(String topic, T data);
 
-    /** Bytes as they are. */
+    /** Returns a serializer that passes byte arrays through unchanged. */
     static Serializer<byte[]> bytes() {
         return (topic, data) -> data;
     }
 
-    /** UTF-8. */
+    /** Returns a serializer that encodes strings as UTF-8. */
     static Serializer<String> string() {
         return (topic, data) -> data == null ? null : data.getBytes(StandardCharsets.UTF_8);
     }

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The accumulator between the threads that send and the event loop: one lock around it, held for as long as a record is copied
- * or a request put together, and a condition for who waits for memory. Thread-safe.
+ * Shares the accumulator between the sending threads and the event loop. A single lock is held while a record is copied
+ * or a request is assembled, and threads wait for memory on its condition. Thread-safe.
  */
 final class SharedAccumulator {
     private static final LongSupplier CLOCK = System::nanoTime;
@@ -25,9 +25,9 @@ final class SharedAccumulator {
         this.accumulator = accumulator;
     }
 
-    // ---- threads that send
+    // ---- sending threads
 
-    /** A record that is to be written. Never compared. */
+    /** A record to append. Never compared for equality. */
     @SuppressWarnings("ArrayRecordComponent")
     record Append(
             TopicState topic,
@@ -37,7 +37,7 @@ final class SharedAccumulator {
             byte[] value,
             List<RecordHeader> headers,
             Object listener) {
-        /** Tells its partition from all others. */
+        /** Returns a key that uniquely identifies the partition. */
         long place() {
             return PartitionState.key(topic.index, partition);
         }
@@ -69,10 +69,10 @@ final class SharedAccumulator {
     }
 
     /**
-     * As {@link #append}, but waits for memory, at most {@code maxWaitNs}.
+     * Like {@link #append}, but waits up to {@code maxWaitNs} for memory.
      *
-     * @param wake called while there is no memory, so that something is done about it; must not block
-     * @throws InterruptedException when the thread is interrupted: nothing was written
+     * @param wake called while memory is exhausted, to wake the sender; must not block
+     * @throws InterruptedException if the thread is interrupted, in which case nothing was appended
      */
     Accumulator.Appended append(Append record, long maxWaitNs, Runnable wake) throws InterruptedException {
         return whenThereIsMemory(
@@ -89,7 +89,7 @@ final class SharedAccumulator {
                 wake);
     }
 
-    /** As {@link #append(Append, long, Runnable)}, for records with a condition: see {@link Accumulator#appendAt}. */
+    /** Like {@link #append(Append, long, Runnable)}, but for a conditional append; see {@link Accumulator#appendAt}. */
     Accumulator.Appended appendAt(long end, List<Append> records, long maxWaitNs, Runnable wake)
             throws InterruptedException {
         return whenThereIsMemory(() -> accumulator.appendAt(end, records, CLOCK), maxWaitNs, wake);
@@ -121,7 +121,7 @@ final class SharedAccumulator {
         }
     }
 
-    /** Who waits for memory looks again, as the producer may have been closed. */
+    /** Also wakes threads that are waiting for memory, because the producer may have been closed. */
     long flush() {
         lock.lock();
         try {
@@ -161,7 +161,7 @@ final class SharedAccumulator {
 
     // ---- the event loop
 
-    /** What is to be done. */
+    /** The work for one pass of the sender. */
     record Look(boolean needsIdentity, boolean homeless, List<Lane> lanes, List<Finished> finished) {}
 
     Look look(long nowNs) {
@@ -170,7 +170,8 @@ final class SharedAccumulator {
             accumulator.wakeDelayed(nowNs);
             long usedBytes = accumulator.usedBytes();
             accumulator.expire(nowNs);
-            // Whoever waits for memory asks for a look: woken by each, it would ask for the next, and so on.
+            // Signal only if memory was freed. Waiting threads wake the sender, so signaling on every pass would cause
+            // a busy loop.
             if (accumulator.usedBytes() < usedBytes) {
                 changed.signalAll();
             }
@@ -192,7 +193,7 @@ final class SharedAccumulator {
         }
     }
 
-    /** Whether there is anything that is not acknowledged, or still on its way. */
+    /** Returns whether any batch is unacknowledged or still in flight. */
     boolean hasUnfinished() {
         lock.lock();
         try {
@@ -202,7 +203,7 @@ final class SharedAccumulator {
         }
     }
 
-    /** Asks the accumulator's gate. */
+    /** Applies a function to the transaction gate under the lock. */
     <T> T gate(Function<TransactionGate, T> question) {
         lock.lock();
         try {
@@ -221,7 +222,10 @@ final class SharedAccumulator {
         }
     }
 
-    /** Changes the accumulator; whoever waits for memory looks again. Returns what ended. */
+    /**
+     * Applies a change to the accumulator, wakes threads that are waiting for memory, and returns the completed
+     * batches.
+     */
     List<Finished> change(Consumer<Accumulator> change) {
         lock.lock();
         try {

@@ -4,16 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What {@link Producer#sendIfEndIs(long, List)} gives out: records that are written together or not at all. Completed on the event loop. */
+/**
+ * The future returned by {@link Producer#sendIfEndIs(long, List)} for records that are appended atomically. Completed
+ * on the event loop.
+ */
 final class TogetherFuture extends CompletableFuture<List<RecordMetadata>> implements SendCallback {
     private final int count;
-    private final List<RecordMetadata> written = new ArrayList<>(); // by one thread: the records are of one batch
+    private final List<RecordMetadata> written = new ArrayList<>(); // written by one thread, because the records share a batch
 
     TogetherFuture(int count) {
         this.count = count;
     }
 
-    /** Hears of each record, in their order. */
+    /** Called for each record, in order. */
     @Override
     public void onCompletion(RecordMetadata metadata, Exception failure) {
         if (failure != null) {

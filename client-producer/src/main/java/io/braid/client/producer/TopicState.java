@@ -4,8 +4,8 @@ import io.braid.client.routing.TopicRoute;
 import java.util.function.IntUnaryOperator;
 
 /**
- * What the producer keeps of a topic. The route is replaced by the event loop and read by any thread; the rest is guarded by
- * the producer's lock.
+ * The producer's state for one topic. The event loop replaces the route, which any thread may read. The other fields
+ * are guarded by the producer's lock.
  */
 final class TopicState {
     final int index;
@@ -31,9 +31,9 @@ final class TopicState {
     }
 
     /**
-     * The partition for a record without one: the same until a batch's worth of bytes went there.
+     * Returns the sticky partition, which changes after a batch's worth of bytes has been written to it.
      *
-     * @param random a random number from 0 to below its argument
+     * @param random returns a random number from 0 (inclusive) to its argument (exclusive)
      */
     int sticky(int batchBytes, IntUnaryOperator random) {
         int count = route.partitionCount();
@@ -46,11 +46,11 @@ final class TopicState {
         return stickyPartition;
     }
 
-    /** A record of this size was written for a partition. */
+    /** Accounts for a record that was appended to a partition. */
     void took(int partition, int recordBytes) {
         if (partition == stickyPartition) {
             stickyRoom -= recordBytes;
-            stickyFull = stickyRoom < recordBytes; // another one like it would begin the next batch
+            stickyFull = stickyRoom < recordBytes; // another record of this size would start a new batch
         }
     }
 }

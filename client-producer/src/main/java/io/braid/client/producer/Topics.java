@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** The topics that a producer has sent to, or is to. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+/** The topics that a producer uses. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Topics {
     private static final long LOOK_AGAIN_MS = 20;
 
@@ -29,13 +29,13 @@ final class Topics {
     }
 
     /**
-     * The topic, with a partition of this number.
+     * Returns a topic, waiting until it and the given partition are known.
      *
-     * @param partition that must exist, or -1
-     * @param maxWaitNs how long it may take to know the topic; not waited on the event loop
-     * @throws TimeoutException when it is not known in time
-     * @throws ApiException when it cannot be used
-     * @throws InterruptedException when the thread is interrupted
+     * @param partition a partition that must exist, or -1
+     * @param maxWaitNs the maximum time to block; ignored on the event loop, which never blocks
+     * @throws TimeoutException if the topic or partition is not known in time
+     * @throws ApiException if the topic cannot be used
+     * @throws InterruptedException if the thread is interrupted
      */
     TopicState get(String name, int partition, long maxWaitNs) throws InterruptedException {
         TopicState state = states.get(name);
@@ -48,7 +48,10 @@ final class Topics {
         return state;
     }
 
-    /** Learns topics together; completes when all are known, on the event loop. Fails as {@link #get} does, with the first failure. */
+    /**
+     * Fetches the metadata of several topics together. The future completes on the event loop when all are known, or
+     * fails with the first error, as in {@link #get}.
+     */
     CompletableFuture<Void> prepare(Collection<String> names, long maxWaitNs) {
         List<CompletableFuture<TopicState>> learnt = new ArrayList<>();
         for (String name : names) {
@@ -90,9 +93,7 @@ final class Topics {
             return states.computeIfAbsent(name, n -> shared.newTopic(route));
         } catch (java.util.concurrent.TimeoutException e) {
             throw new TimeoutException(
-                    "topic " + name + " not known after " + maxWaitNs / 1_000_000
-                            + " ms: it may not exist, or no broker" + " of "
-                            + cluster.config().bootstrap() + " answers",
+                    "topic " + name + " not known after " + maxWaitNs / 1_000_000 + " ms: it may not exist, or none of the brokers " + cluster.config().bootstrap() + " is responding",
                     e);
         } catch (ExecutionException e) {
             Throwable cause = Failures.cause(e.getCause());
@@ -100,13 +101,12 @@ final class Topics {
         }
     }
 
-    /** A topic may have grown, and the news be on their way. */
+    /** Waits for a partition, because the topic may have grown and the metadata update may still be in flight. */
     private void awaitPartition(TopicState state, int partition, long maxWaitNs) throws InterruptedException {
         long startNs = System.nanoTime();
         while (partition >= state.route().partitionCount()) {
             if (System.nanoTime() - startNs >= maxWaitNs || cluster.eventLoop().inEventLoop()) {
-                throw new TimeoutException("topic " + state.name + " has no partition " + partition + " after "
-                        + maxWaitNs / 1_000_000 + " ms, but " + state.route().partitionCount());
+                throw new TimeoutException("topic " + state.name + " has no partition " + partition + " after " + maxWaitNs / 1_000_000 + " ms; its partition count is " + state.route().partitionCount());
             }
             cluster.eventLoop().execute(cluster::refresh);
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What the errors of brokers mean for a producer with transactions, and what to do about them. Immutable. */
+/** Translates broker errors into exceptions for a transactional producer, and classifies them. Immutable. */
 final class TransactionFailures {
     private final String transactionalId;
     private final Duration timeout;
@@ -22,7 +22,7 @@ final class TransactionFailures {
         this.timeout = timeout;
     }
 
-    /** Whether the producer cannot go on. What is not fatal ends with the transaction's abort. */
+    /** Returns whether the producer cannot continue. Aborting the transaction recovers from all other errors. */
     static boolean isFatal(RuntimeException failure) {
         return failure instanceof ProducerFencedException
                 || failure instanceof InvalidPidMappingException
@@ -33,39 +33,32 @@ final class TransactionFailures {
                 || failure instanceof UnsupportedVersionException;
     }
 
-    /** What a coordinator's error is to the application. */
+    /** Returns the exception that the application sees for a coordinator error. */
     RuntimeException of(Errors error) {
         return switch (error) {
             case INVALID_PRODUCER_EPOCH, PRODUCER_FENCED -> fenced();
             case INVALID_PRODUCER_ID_MAPPING ->
-                new InvalidPidMappingException("the cluster does not know transactional id " + transactionalId
-                        + " any more, or knows it with another producer id: close this producer and make a new one");
+                new InvalidPidMappingException("transactional id " + transactionalId + " is no longer known to the cluster, or is mapped to another producer id; close this producer" + " and create a new one");
             case INVALID_TRANSACTION_TIMEOUT ->
-                new InvalidTxnTimeoutException("the transaction time-out of " + timeout.toMillis()
-                        + " ms is above what brokers allow: lower it, or raise their transaction.max.timeout.ms");
+                new InvalidTxnTimeoutException("the transaction timeout of " + timeout.toMillis() + " ms exceeds the brokers' limit; lower it, or raise transaction.max.timeout.ms");
             case INVALID_TXN_STATE ->
                 new InvalidTxnStateException(
-                        "the cluster has no such transaction open: it aborts one that is open for more" + " than "
-                                + timeout.toMillis() + " ms. transactional id=" + transactionalId);
+                        "the transaction is not open on the cluster, which aborts transactions after " + timeout.toMillis() + " ms. transactional id=" + transactionalId);
             case TRANSACTIONAL_ID_AUTHORIZATION_FAILED ->
-                new TransactionalIdAuthorizationException("not allowed to use transactional id " + transactionalId
-                        + ": have it allowed (WRITE on the transactional id), then make a new producer");
+                new TransactionalIdAuthorizationException("not authorized to use transactional id " + transactionalId + "; grant WRITE on the transactional id, then create a new producer");
             case UNSUPPORTED_VERSION ->
-                new UnsupportedVersionException("the cluster does not offer transactions: upgrade its brokers, and then"
-                        + " its features (braid features upgrade, or kafka-features.sh)");
+                new UnsupportedVersionException("the cluster does not support transactions; upgrade its brokers and then its features (braid" + " features upgrade, or kafka-features.sh)");
             default -> error.exception(error.message() + " transactional id=" + transactionalId);
         };
     }
 
     private RuntimeException fenced() {
-        return new ProducerFencedException("another producer has taken transactional id " + transactionalId
-                + ", or the cluster has aborted a transaction that was open for more than " + timeout.toMillis()
-                + " ms: close this producer; what it did not commit is undone");
+        return new ProducerFencedException("another producer has taken transactional id " + transactionalId + ", or the cluster aborted a transaction that was open for more than " + timeout.toMillis() + " ms; the uncommitted transaction is aborted, and you must close this producer");
     }
 
-    /** The transaction that is open can only be aborted. */
+    /** Returns the exception for a transaction that can only be aborted. */
     static RuntimeException abortable(RuntimeException cause) {
         return new TransactionAbortableException(
-                "the transaction failed: abort it, then do its work again in a new one; cause: " + cause, cause);
+                "the transaction failed; abort it and repeat its work in a new one; cause: " + cause, cause);
     }
 }

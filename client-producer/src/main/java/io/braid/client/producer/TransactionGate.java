@@ -5,9 +5,9 @@ import java.util.List;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What a producer with transactions lets through: records while a transaction is open; and, where its partitions are announced to
- * the coordinator, batches of those that were. A producer without transactions lets everything through. Guarded by the producer's
- * lock.
+ * Controls what a transactional producer may send. Records are accepted only while a transaction is open. Under the
+ * first transaction protocol, batches are sent only after their partition has been added to the transaction. For a
+ * non-transactional producer, the gate is always open. Guarded by the producer's lock.
  */
 final class TransactionGate {
     private final LongHashSet announced = new LongHashSet();
@@ -15,16 +15,18 @@ final class TransactionGate {
     private List<PartitionState> unannounced = new ArrayList<>();
     private boolean announces;
     private boolean used;
-    private RuntimeException refusal; // of records, or null
+    private RuntimeException refusal; // the reason for rejecting records, or null
 
-    /** @throws RuntimeException when no records are taken now, which says why */
+    /** @throws RuntimeException with the reason, if records are currently rejected */
     void check() {
         if (refusal != null) {
             throw refusal;
         }
     }
 
-    /** Whether batches of the partition may be sent. If not, the partition is among those to be announced. */
+    /**
+     * Returns whether the partition's batches may be sent. If not, queues the partition to be added to the transaction.
+     */
     boolean admits(PartitionState state) {
         if (!announces || announced.contains(state.key())) {
             return true;
@@ -35,7 +37,7 @@ final class TransactionGate {
         return false;
     }
 
-    /** Takes records from now on, of a new transaction. */
+    /** Starts accepting records for a new transaction. */
     void open(boolean byAnnouncement) {
         refusal = null;
         used = false;
@@ -45,29 +47,29 @@ final class TransactionGate {
         unannounced = new ArrayList<>();
     }
 
-    /** Takes no more records. */
+    /** Stops accepting records. */
     void close(RuntimeException reason) {
         refusal = reason;
     }
 
-    /** Batches were given out to be sent. */
+    /** Records that batches were drained for sending. */
     void sent() {
         used = true;
     }
 
-    /** Whether any batch was sent since the last {@link #open}. */
+    /** Returns whether any batch was sent since the last {@link #open}. */
     boolean used() {
         return used;
     }
 
-    /** Partitions that the coordinator is to hear of, once each. */
+    /** Returns the partitions to add to the transaction. Each is returned once. */
     List<PartitionState> takeUnannounced() {
         List<PartitionState> taken = unannounced;
         unannounced = taken.isEmpty() ? taken : new ArrayList<>();
         return taken;
     }
 
-    /** The coordinator knows of these partitions. */
+    /** Records that the coordinator has added these partitions. */
     void announced(List<PartitionState> partitions) {
         for (PartitionState state : partitions) {
             announced.add(state.key());

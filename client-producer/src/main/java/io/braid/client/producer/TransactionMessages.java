@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The requests of one transactional id, and what their answers say. Immutable. */
+/** Builds the requests for one transactional id and interprets their responses. Immutable. */
 final class TransactionMessages {
     private static final int NO_EPOCH = -1;
 
@@ -30,7 +30,10 @@ final class TransactionMessages {
         this.timeoutMs = timeoutMs;
     }
 
-    /** @param as what the producer was until now, or {@link ProducerIdentity#NONE}: then it fences whoever had the id */
+    /**
+     * @param as the producer's current identity, or {@link ProducerIdentity#NONE} to fence the previous owner of
+     *     the transactional id
+     */
     ApiMessage init(ProducerIdentity as) {
         return new InitProducerIdRequestData()
                 .setTransactionalId(transactionalId)
@@ -63,7 +66,9 @@ final class TransactionMessages {
         return request;
     }
 
-    /** The first error that says more than that another partition was refused. */
+    /**
+     * Returns the first error other than OPERATION_NOT_ATTEMPTED, which only means that another partition was rejected.
+     */
     static Errors announced(ApiMessage answer) {
         AddPartitionsToTxnResponseData response = (AddPartitionsToTxnResponseData) answer;
         return response.resultsByTopicV3AndBelow().stream()

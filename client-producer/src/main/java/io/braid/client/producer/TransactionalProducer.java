@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends records in transactions: readers with {@code read_committed} see all records of one, in all partitions, or none; and what a
- * consumer has read can be committed with the results ({@link #sendOffsets}), so that each record has its result exactly once.
+ * A producer that sends records in transactions. Consumers that use {@code read_committed} see either all records of a
+ * transaction, across all partitions, or none. For exactly-once processing, commit the consumer's offsets in the same
+ * transaction with {@link #sendOffsets}.
  *
  * <pre>
  * producer.begin();
@@ -28,30 +29,31 @@ import org.slf4j.LoggerFactory;
  * }
  * </pre>
  *
- * <p>Thread-safe: many threads may send in a transaction, which one of them begins and ends. There is one transaction at a time.
- * Otherwise it is as a {@link Producer}, from which it differs in that a record that fails has the whole transaction fail.
- *
- * <table>
- * <caption>What begin, sendOffsets, commit and abort throw</caption>
- * <tr><th>exception</th><th>when</th><th>what to do</th></tr>
- * <tr><td>TransactionAbortableException</td><td>a record or offset could not be written; its cause says why</td><td>abort, and do
- *     the transaction's work again in a new one</td></tr>
- * <tr><td>ProducerFencedException</td><td>another producer has taken the transactional id; with brokers of the first protocol also
- *     when a transaction was open for longer than {@code transactionTimeout}</td><td>close this producer; the transaction is undone</td></tr>
- * <tr><td>TransactionalIdAuthorizationException, UnsupportedVersionException and other subclasses of KafkaException</td><td>the
- *     cluster does not let this producer go on</td><td>close it, and mend what the message says</td></tr>
- * <tr><td>TimeoutException</td><td>no answer in time</td><td>call the same method again, which goes on waiting; after sendOffsets,
- *     abort</td></tr>
- * <tr><td>InterruptException</td><td>the thread was interrupted while it waited; its interrupt is set again</td><td>as after a
- *     TimeoutException</td></tr>
- * <tr><td>IllegalStateException</td><td>no transaction is open, or one is already; the producer is closed; on the client's own
- *     thread</td><td>a mistake of the caller's</td></tr>
+ * <p>The producer is thread-safe, but has only one transaction at a time. One thread begins and ends the transaction,
+ * and any number of threads may send within it. Sends behave as in {@link Producer}, except that a failed send fails
+ * the entire transaction. {@code begin}, {@code sendOffsets}, {@code commit} and {@code abort} block.
+ * <table> <caption>Exceptions thrown by begin, sendOffsets, commit and abort</caption>
+ * <tr><th>Exception</th><th>Cause</th><th>What to do</th></tr>
+ * <tr><td>TransactionAbortableException</td><td>A record or offset could not be written; see the exception's
+ * cause.</td><td>Abort, and repeat the work in a new transaction.</td></tr>
+ * <tr><td>ProducerFencedException</td><td>Another producer has taken the transactional id. Below
+ * {@code transaction.version} 2, it also occurs when a transaction exceeds {@code transactionTimeout}.</td><td>Close
+ * this producer. The transaction is aborted.</td></tr>
+ * <tr><td>TransactionalIdAuthorizationException, UnsupportedVersionException and other subclasses of
+ * KafkaException</td><td>The cluster does not allow this producer to continue.</td><td>Close it, and fix the problem
+ * described in the message.</td></tr>
+ * <tr><td>TimeoutException</td><td>No response arrived in time.</td><td>Call the same method again to keep waiting.
+ * After sendOffsets, abort instead.</td></tr>
+ * <tr><td>InterruptException</td><td>The thread was interrupted while blocked. Its interrupt status is
+ * restored.</td><td>Proceed as after a TimeoutException.</td></tr>
+ * <tr><td>IllegalStateException</td><td>No transaction is open, one is already open, the producer is closed, or the
+ * method was called on the client's event loop.</td><td>Fix the calling code.</td></tr>
  * </table>
  *
- * @param <K> of keys
- * @param <V> of values
+ * @param <K> the key type
+ * @param <V> the value type
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 public final class TransactionalProducer<K, V> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TransactionalProducer.class);
 
@@ -66,67 +68,72 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Begins a transaction. The first call waits until the producer has its id, at most {@code maxBlock}.
+     * Begins a transaction. The first call blocks for up to {@code maxBlock} until the producer has obtained its
+     * producer id.
      *
-     * @throws RuntimeException as the table of this class says
+     * @throws RuntimeException as listed in the class description
      */
     public void begin() {
         Duration limit = producer.config().maxBlock();
         await(
                 producer.transactions().started(),
                 limit,
-                "no producer id after " + limit + ": no broker answers, or none coordinates transactions");
-        await(onLoop(Transactions::begin), limit, "the client's thread is blocked: a callback may wait");
+                "no producer id after " + limit + ": no broker is responding, or no transaction coordinator is available");
+        await(onLoop(Transactions::begin), limit, "the client's event loop is not responding; a callback may be blocking it");
     }
 
     /**
-     * Sends a record in the open transaction, as {@link Producer#send(ProducerRecord)} does. Its failure needs no look: commit tells
-     * of it.
+     * Sends a record in the open transaction, like {@link Producer#send(ProducerRecord)}. {@link #commit} fails if any
+     * send failed, so you need not check each one.
      *
-     * @return fails with an IllegalStateException when no transaction is open, and with the transaction's failure when it has one
+     * @return a future that fails with an IllegalStateException if no transaction is open, or with the
+     *     transaction's error if it has already failed
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord<K, V> record) {
         return producer.send(record);
     }
 
-    /** As {@link #send(ProducerRecord)}, with less garbage. */
+    /**
+     * Sends a record like {@link #send(ProducerRecord)}, but reports the result to a callback, which allocates less.
+     */
     public void send(ProducerRecord<K, V> record, SendCallback callback) {
         producer.send(record, callback);
     }
 
     /**
-     * Has what a consumer has read committed with the transaction, and waits until the group has taken it, at most {@code
-     * deliveryTimeout}. The group refuses a member that has lost its partitions since: the transaction is then to be aborted, since
-     * another member reads the same records.
+     * Adds a consumer's offsets to the transaction, so that they are committed only if the transaction commits. Blocks
+     * until the group coordinator has accepted them, for at most {@code deliveryTimeout} plus the request timeout. The
+     * coordinator rejects a member that has lost its partitions. You must then abort the transaction, because another
+     * member is reading the same records.
      *
-     * @throws RuntimeException as the table of this class says
+     * @throws RuntimeException as listed in the class description
      */
     public void sendOffsets(MemberOffsets read) {
         await(
                 onLoop(transactions -> transactions.sendOffsets(read)),
                 endLimit,
-                "group " + read.groupId() + " has not taken offsets within " + endLimit + ": abort the transaction");
+                "group " + read.groupId() + " did not accept the offsets within " + endLimit + "; abort the transaction");
     }
 
     /**
-     * Commits the transaction, once all its records are acknowledged. When it returns, the outcome is as safe as an acknowledged
-     * record; readers see the records soon after.
+     * Waits until all records of the transaction are acknowledged, then commits it. When this method returns, the
+     * commit is as durable as an acknowledged record, and the records become visible to consumers shortly afterward.
      *
-     * @throws RuntimeException as the table of this class says; after a TimeoutException the outcome is not known until another call
-     *     returns
+     * @throws RuntimeException as listed in the class description; after a TimeoutException, the outcome is unknown
+     *     until another call returns
      */
     public void commit() {
-        await(onLoop(Transactions::commit), endLimit, "not committed within " + endLimit + ": commit again to wait on");
+        await(onLoop(Transactions::commit), endLimit, "not committed within " + endLimit + "; call commit again to keep waiting");
     }
 
     /**
-     * Undoes the transaction: its records will not be seen by {@code read_committed} readers, and those that were not sent yet are
-     * not.
+     * Aborts the transaction. Its records are never visible to {@code read_committed} consumers, and unsent records are
+     * discarded.
      *
-     * @throws RuntimeException as the table of this class says
+     * @throws RuntimeException as listed in the class description
      */
     public void abort() {
-        await(onLoop(Transactions::abort), endLimit, "not aborted within " + endLimit + ": abort again to wait on");
+        await(onLoop(Transactions::abort), endLimit, "not aborted within " + endLimit + "; call abort again to keep waiting");
     }
 
     private CompletableFuture<Void> onLoop(Function<Transactions, CompletableFuture<Void>> task) {
@@ -148,7 +155,7 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
 
     private void await(CompletableFuture<Void> future, Duration limit, String late) {
         if (producer.eventLoop().inEventLoop()) {
-            throw new IllegalStateException("this waits, and must not be called on the client's own thread");
+            throw new IllegalStateException("this method blocks and must not be called on the client's event loop");
         }
         try {
             future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -162,34 +169,35 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
         }
     }
 
-    /** How many partitions a topic has; see {@link Producer#partitionCount}. */
+    /** Returns the number of partitions of a topic; see {@link Producer#partitionCount}. */
     public int partitionCount(String topic) {
         return producer.partitionCount(topic);
     }
 
-    /** The map of the cluster as the producer has it. */
+    /** Returns the producer's current routing table. */
     public RoutingTable routing() {
         return producer.routing();
     }
 
-    /** As {@link #close(Duration)} with {@code deliveryTimeout}. */
+    /** Calls {@link #close(Duration)} with {@code deliveryTimeout} as the limit. */
     @Override
     public void close() {
         close(producer.config().deliveryTimeout());
     }
 
     /**
-     * Aborts the transaction that is open, if there is one, and ends. Waits for that at most {@code limit}; what the cluster was not
-     * told it does by itself after {@code transactionTimeout}. A second call does nothing.
+     * Aborts the open transaction, if any, and closes the producer. Blocks for at most {@code limit}. If the abort does
+     * not reach the cluster in time, the cluster aborts the transaction after {@code transactionTimeout}. Further calls
+     * have no effect.
      *
-     * @throws InterruptException when the thread is interrupted while it waits: the producer is closed all the same
+     * @throws InterruptException if the thread is interrupted while blocked; the producer is still closed
      */
     public void close(Duration limit) {
         long startNs = System.nanoTime();
         try {
             await(onLoop(Transactions::abortIfOpen), limit, "not aborted within " + limit);
         } catch (ApiException | IllegalStateException e) {
-            log.info("closed without an end of the transaction cause={}", e.toString());
+            log.info("producer closed without ending its transaction cause={}", e.toString());
         } finally {
             Duration left = limit.minusNanos(System.nanoTime() - startNs);
             producer.close(left.isNegative() ? Duration.ZERO : left);

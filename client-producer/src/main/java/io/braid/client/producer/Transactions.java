@@ -23,24 +23,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transactions of one producer, one after the other. In the second protocol ({@code transaction.version} 2, KIP-890) partitions
- * take part by being written to, and each end brings a new epoch; in the first they are announced to the coordinator before, and a
- * new epoch is asked for after an abort, since nobody knows which sequences brokers have seen. Owned by the event loop, on which
- * all methods are called and all futures complete.
+ * Runs the transactions of one producer, one at a time. In the second protocol ({@code transaction.version} 2,
+ * KIP-890), writing to a partition adds it to the transaction, and every transaction ends with an epoch bump. In the
+ * first protocol, partitions are added explicitly before they are written, and the producer requests a new epoch after
+ * an abort, because it cannot know which sequence numbers the brokers have seen. Owned by the event loop, on which all
+ * methods are called and all futures complete.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Transactions implements BatchScope {
     private static final Logger log = LoggerFactory.getLogger(Transactions.class);
 
     private static final String FEATURE = "transaction.version";
     private static final int FIRST_WITH_EPOCHS = 2;
     private static final int INIT_VERSIONS = 5;
-    private static final int ADD_PARTITIONS_VERSIONS = 3; // later ones are for brokers
+    private static final int ADD_PARTITIONS_VERSIONS = 3; // later versions are for brokers only
     private static final int ADD_GROUP_VERSIONS = 4;
     private static final int OFFSETS_VERSIONS = 5;
     private static final int END_VERSIONS = 5;
 
-    /** Of these requests the last versions in the first protocol: by later ones brokers know the second. */
+    /** The last request versions of the first protocol. Later versions signal the second protocol to the broker. */
     private static final int FIRST_PROTOCOL_OFFSETS = 4;
 
     private static final int FIRST_PROTOCOL_END = 4;
@@ -58,14 +59,14 @@ final class Transactions implements BatchScope {
     private Sender sender;
 
     private ProducerIdentity identity = ProducerIdentity.NONE;
-    private volatile boolean epochs; // each transaction has its own: the second protocol
+    private volatile boolean epochs; // the second protocol: one epoch per transaction
     private Stage stage = Stage.STARTING;
-    private boolean joined; // the coordinator knows, or may know, of the transaction
-    private int announcements; // under way
-    private int offsets; // commits of some, under way
-    private Optional<RuntimeException> failure = Optional.empty(); // of the open transaction: it can only be aborted
+    private boolean joined; // the coordinator may know about the transaction
+    private int announcements; // AddPartitionsToTxn requests in flight
+    private int offsets; // offset commits in flight
+    private Optional<RuntimeException> failure = Optional.empty(); // set if the open transaction can only be aborted
     private Optional<RuntimeException> fatal = Optional.empty();
-    private Optional<End> end = Optional.empty(); // under way
+    private Optional<End> end = Optional.empty(); // the commit or abort in progress
 
     private enum Stage {
         STARTING,
@@ -96,7 +97,7 @@ final class Transactions implements BatchScope {
     }
 
     private static RuntimeException noTransaction() {
-        return new IllegalStateException("no transaction is open: call begin() before");
+        return new IllegalStateException("no transaction is open; call begin() first");
     }
 
     private void refuseRecords(RuntimeException reason) {
@@ -108,7 +109,9 @@ final class Transactions implements BatchScope {
 
     // ---- the producer id
 
-    /** Takes the transactional id: whoever had it is fenced, and its open transaction aborted. */
+    /**
+     * Initializes the transactional id, which fences its previous owner and aborts that producer's open transaction.
+     */
     void start(Sender by) {
         sender = by;
         takeIdentity(ProducerIdentity.NONE).whenComplete((done, failed) -> {
@@ -121,7 +124,7 @@ final class Transactions implements BatchScope {
         });
     }
 
-    /** Completes when the producer has its id; any thread may wait for it. */
+    /** Returns a future that completes when the producer has its id. Any thread may wait for it. */
     CompletableFuture<Void> started() {
         return started;
     }
@@ -158,7 +161,7 @@ final class Transactions implements BatchScope {
         return cause instanceof RuntimeException known ? known : new ApiException(cause);
     }
 
-    // ---- what the application wants
+    // ---- application calls
 
     CompletableFuture<Void> begin() {
         if (fatal.isPresent()) {
@@ -167,7 +170,7 @@ final class Transactions implements BatchScope {
         if (stage != Stage.READY) {
             return CompletableFuture.failedFuture(new IllegalStateException(
                     stage == Stage.OPEN
-                            ? "a transaction is open already: commit or abort it before"
+                            ? "a transaction is already open; commit or abort it first"
                             : "the producer has no id yet"));
         }
         stage = Stage.OPEN;
@@ -180,7 +183,7 @@ final class Transactions implements BatchScope {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Has offsets committed with the transaction. */
+    /** Adds offsets to the transaction. */
     CompletableFuture<Void> sendOffsets(MemberOffsets read) {
         Optional<RuntimeException> refusal = refusal();
         if (refusal.isPresent()) {
@@ -251,17 +254,17 @@ final class Transactions implements BatchScope {
         return end.filter(now -> !now.commit).isPresent();
     }
 
-    /** Ends the transaction once all its records are acknowledged; a second call waits for the same. */
+    /** Commits once all records are acknowledged. A repeated call returns the same future. */
     CompletableFuture<Void> commit() {
         return end(true);
     }
 
-    /** Ends the transaction once none of its records is on its way any more; a second call waits for the same. */
+    /** Aborts once no records are in flight. A repeated call returns the same future. */
     CompletableFuture<Void> abort() {
         return end(false);
     }
 
-    /** Leaves nothing open: aborts, unless the end is under way, which is waited for. */
+    /** Aborts the open transaction, or waits for a commit or abort that is already in progress. */
     CompletableFuture<Void> abortIfOpen() {
         if (end.isPresent()) {
             return end.get().done;
@@ -273,8 +276,7 @@ final class Transactions implements BatchScope {
         if (end.isPresent()) {
             return end.get().commit == commit
                     ? end.get().done
-                    : CompletableFuture.failedFuture(new IllegalStateException("the transaction is being "
-                            + (commit ? "aborted: abort" : "committed: commit") + " again, to wait for that"));
+                    : CompletableFuture.failedFuture(new IllegalStateException("the transaction is being " + (commit ? "aborted; call abort" : "committed; call commit") + " again to wait for the result"));
         }
         Optional<RuntimeException> refusal = refusal();
         if (refusal.isPresent() && (commit || failure.isEmpty() || fatal.isPresent())) {
@@ -292,7 +294,7 @@ final class Transactions implements BatchScope {
         return begun.done;
     }
 
-    /** Why nothing can be done in a transaction, if so. */
+    /** Returns the reason why no transactional operation is possible, if any. */
     private Optional<RuntimeException> refusal() {
         return fatal.or(() -> stage == Stage.OPEN ? failure : Optional.of(noTransaction()));
     }
@@ -302,7 +304,7 @@ final class Transactions implements BatchScope {
         sender.change(accumulator -> accumulator.abandonAll(reason, System.nanoTime()));
     }
 
-    // ---- the duty
+    // ---- duty cycle
 
     @Override
     public void poll() {
@@ -310,7 +312,7 @@ final class Transactions implements BatchScope {
         end.filter(now -> !now.said && mayBeSaid(now)).ifPresent(this::say);
     }
 
-    /** Tells the coordinator of partitions that are written to, where it does not hear of that from brokers. */
+    /** Adds newly written partitions to the transaction. Only the first protocol needs this. */
     private void announce() {
         List<PartitionState> partitions = shared.gate(TransactionGate::takeUnannounced);
         if (partitions.isEmpty() || fatal.isPresent() || failure.isPresent()) {
@@ -336,7 +338,7 @@ final class Transactions implements BatchScope {
                 });
     }
 
-    /** What is still on its way must not arrive behind the end. */
+    /** Returns whether EndTxn may be sent. It must not overtake requests that are still in flight. */
     private boolean mayBeSaid(End now) {
         if (!now.commit) {
             group.ifPresent(calls -> calls.calls().giveUp());
@@ -383,7 +385,7 @@ final class Transactions implements BatchScope {
     }
 
     private void notEnded(End now, RuntimeException cause) {
-        // After a time-out the second protocol knows the producer still, and gives it another epoch when it aborts.
+        // After a timeout, the second protocol still recognizes the producer and gives it a new epoch when it aborts.
         boolean timedOut = epochs && cause instanceof InvalidTxnStateException;
         boolean abortable = now.commit
                 && (timedOut
@@ -398,7 +400,7 @@ final class Transactions implements BatchScope {
 
     // ---- failures
 
-    /** The transaction cannot be committed any more, or the producer cannot go on. */
+    /** Marks the transaction as abortable, or fails the producer if the error is fatal. */
     @Override
     public void onFailure(RuntimeException cause) {
         if (TransactionFailures.isFatal(cause)) {
@@ -423,7 +425,7 @@ final class Transactions implements BatchScope {
         RuntimeException cause = given instanceof TransactionalIdAuthorizationException
                 ? failures.of(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
                 : given;
-        log.debug("transactions ended transactional id={} cause={}", transactionalId, cause.toString());
+        log.debug("transactional producer stopped transactional id={} cause={}", transactionalId, cause.toString());
         fatal = Optional.of(cause);
         Optional<End> ending = end;
         end = Optional.empty();
@@ -438,7 +440,7 @@ final class Transactions implements BatchScope {
         forgetGroup();
     }
 
-    // ---- how batches are sent
+    // ---- batch scope
 
     @Override
     public Optional<String> transactionalId() {

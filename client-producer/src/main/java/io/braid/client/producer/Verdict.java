@@ -3,17 +3,17 @@ package io.braid.client.producer;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What an error of a broker means for the batch that it is said of. */
+/** The action to take for a batch after a broker error. */
 enum Verdict {
-    /** The broker has the batch. */
+    /** The broker already has the batch. */
     DONE,
-    /** It passes: the same batch again. */
+    /** The error is retriable, so the same batch is resent. */
     RETRY,
-    /** The batch is not the next of its producer. */
+    /** The batch's sequence number is out of order. */
     NOT_NEXT,
-    /** The batch is too large, but may be sent as several. */
+    /** The batch is too large, but can be split. */
     SPLIT,
-    /** Trying again would not help, or might duplicate. */
+    /** A retry would not help or could create duplicates. */
     FAIL;
 
     static Verdict of(Errors error, Batch batch) {
@@ -23,15 +23,16 @@ enum Verdict {
         return switch (error) {
             case DUPLICATE_SEQUENCE_NUMBER -> DONE;
             case OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH -> NOT_NEXT;
-            // The broker has forgotten the producer: whether an earlier attempt was appended it cannot say any more.
+            // The broker has lost the producer's state and can no longer report whether an earlier attempt was
+            // appended.
             case UNKNOWN_PRODUCER_ID, INVALID_PRODUCER_ID_MAPPING -> batch.inDoubt ? FAIL : NOT_NEXT;
-            // Halves of what an earlier attempt may have appended would not be recognised.
+            // If an earlier attempt was appended, the broker would not detect the halves as duplicates.
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> batch.inDoubt ? RETRY : batch.divisible() ? SPLIT : FAIL;
             default -> error.exception() instanceof RetriableException ? RETRY : FAIL;
         };
     }
 
-    /** Repetitions are not recognised: there is nothing to be careful of. */
+    /** Classifies an error for a non-idempotent producer, which does not need to avoid duplicates. */
     private static Verdict ofAnonymous(Errors error, Batch batch) {
         boolean tooLarge = error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE;
         if (tooLarge && batch.divisible()) {
@@ -40,7 +41,7 @@ enum Verdict {
         return error.exception() instanceof RetriableException ? RETRY : FAIL;
     }
 
-    /** Whether a broker that says this may have appended the batch all the same. */
+    /** Returns whether the broker may have appended the batch despite this error. */
     static boolean mayBeAppended(Errors error) {
         return switch (error) {
             case OUT_OF_ORDER_SEQUENCE_NUMBER,

@@ -1,7 +1,7 @@
 /**
- * A producer for very many partitions: records go into memory shared by all partitions of a broker, and leave in one request
- * for thousands of them. Read {@link io.braid.client.producer.Producer} first, then {@code Accumulator}, which decides, and
- * {@code Sender}, which acts on the event loop; for transactions {@link io.braid.client.producer.TransactionalProducer}, and
- * {@code Transactions} behind it.
+ * A producer designed for very large numbers of partitions. All partitions of a broker share buffer memory, and one
+ * request can carry thousands of them. Read {@link io.braid.client.producer.Producer} first, then {@code Accumulator},
+ * which decides what to send, and {@code Sender}, which sends it on the event loop. For transactions, read
+ * {@link io.braid.client.producer.TransactionalProducer} and {@code Transactions}.
  */
 package io.braid.client.producer;

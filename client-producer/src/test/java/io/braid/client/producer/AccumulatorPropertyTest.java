@@ -16,16 +16,16 @@ import net.jqwik.api.Property;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Whatever happens to requests, answers and leaders: every record once, in order. */
+/** Every record is written once and in order, regardless of lost requests, lost responses and leader changes. */
 class AccumulatorPropertyTest {
     private static final int PARTITIONS = 6;
     private static final int BROKERS = 3;
     private static final int RECORDS = 400;
     private static final int TOGETHER = 2;
-    /** What others write. */
+    /** The value written by competing producers. */
     private static final int RIVALS = -1;
 
-    /** One run with its chances. */
+    /** One randomized run. */
     private static final class World {
         final Random random;
         final BufferPool pool = new BufferPool(UnpooledByteBufAllocator.DEFAULT, 64 << 10, 2048);
@@ -35,7 +35,7 @@ class AccumulatorPropertyTest {
         final int[] leaders = new int[PARTITIONS];
         final List<List<Integer>> sent = new ArrayList<>();
         final Map<Integer, Finished> ended = new HashMap<>();
-        /** By broker: requests on their connection, answered in their order, lost together. */
+        /** The in-flight requests per broker. They complete in order and are lost together. */
         final Map<Lane, ArrayDeque<List<Batch>>> connections = new HashMap<>();
 
         int epoch;
@@ -75,7 +75,7 @@ class AccumulatorPropertyTest {
             sent.get(partition).add(value);
         }
 
-        /** Records that want the place where the partition may end by then. */
+        /** Sends conditional records for an offset at which the partition may end by then. */
         void sendAt(int first, int count) {
             int partition = random.nextInt(PARTITIONS);
             long end = (long) partitions[partition].log.size() + Math.max(0, random.nextInt(6) - 4);
@@ -95,7 +95,7 @@ class AccumulatorPropertyTest {
             }
         }
 
-        /** Somebody else writes. */
+        /** Appends a record from a competing producer. */
         void rival() {
             partitions[random.nextInt(PARTITIONS)].log.add(RIVALS);
         }
@@ -138,7 +138,7 @@ class AccumulatorPropertyTest {
             }
         }
 
-        /** The connection breaks: the broker took the first few of the requests. */
+        /** Breaks the connection after the broker has processed some of the requests. */
         void lose(Lane lane) {
             ArrayDeque<List<Batch>> requests = connections.get(lane);
             int taken = random.nextInt(requests.size() + 1);
@@ -228,14 +228,14 @@ class AccumulatorPropertyTest {
             accumulator.reroute(table());
             accumulator.flush();
             for (int steps = 0; accumulator.hasUnfinished(); steps++) {
-                assertThat(steps).as("comes to an end").isLessThan(200_000);
+                assertThat(steps).as("steps until the run terminates").isLessThan(200_000);
                 step();
             }
         }
     }
 
     @Property(tries = 150, shrinking = net.jqwik.api.ShrinkingMode.OFF)
-    void everyRecordIsThereOnceAndInOrder(@ForAll long seed) {
+    void everyRecordIsWrittenOnceAndInOrder(@ForAll long seed) {
         World world = new World(seed, false);
         world.run();
 
@@ -259,9 +259,9 @@ class AccumulatorPropertyTest {
         assertThat(world.pool.usedBytes()).isZero();
     }
 
-    /** Records with a condition are where they wanted to be, or nowhere; the others are there in any case. */
+    /** Conditional records are written at their expected offset or not at all. Other records are always written. */
     @Property(tries = 150, shrinking = net.jqwik.api.ShrinkingMode.OFF)
-    void everyConditionHeldOrNothingWasWritten(@ForAll long seed) {
+    void conditionalAppendSucceedsAtExpectedOffsetOrWritesNothing(@ForAll long seed) {
         World world = new World(seed, false);
         world.runWithConditions();
 
@@ -288,9 +288,9 @@ class AccumulatorPropertyTest {
         assertThat(world.pool.usedBytes()).isZero();
     }
 
-    /** What is acknowledged is there once; what failed at most once; both in order. */
+    /** Acknowledged records are written exactly once and failed records at most once, all in order. */
     @Property(tries = 150, shrinking = net.jqwik.api.ShrinkingMode.OFF)
-    void recordsThatExpireAreThereAtMostOnceAndInOrder(@ForAll long seed) {
+    void expiredRecordsAreWrittenAtMostOnceAndInOrder(@ForAll long seed) {
         World world = new World(seed, true);
         world.run();
 

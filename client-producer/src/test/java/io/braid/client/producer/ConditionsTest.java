@@ -18,7 +18,7 @@ class ConditionsTest {
         "Kafka 4.3,               74,    30, false",
         "Kafka 2.4,               0,     0,  false",
     })
-    void areHeededWhereAllBrokersKnowThem(String who, short key, short level, boolean heeded) {
+    void areSupportedOnlyIfAllBrokersSupportThem(String who, short key, short level, boolean heeded) {
         ApiVersionsResponseData answer = new ApiVersionsResponseData();
         answer.apiKeys().add(new ApiVersion().setApiKey((short) 0).setMaxVersion((short) 13));
         answer.apiKeys().mustAdd(new ApiVersion().setApiKey(key == 0 ? 1 : key));

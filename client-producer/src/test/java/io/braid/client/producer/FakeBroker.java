@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** A broker that does what a test tells it to: over real sockets, with one topic of one partition. */
+/** A scriptable broker on real sockets, with one single-partition topic. */
 final class FakeBroker implements AutoCloseable {
     private static final ApiCatalog CATALOG = ApiCatalog.builder()
             .kafka(ApiKeys.API_VERSIONS)
@@ -38,7 +38,7 @@ final class FakeBroker implements AutoCloseable {
             .kafka(ApiKeys.INIT_PRODUCER_ID)
             .build();
 
-    /** Answers the produce requests, by their number from 0; null leaves one without an answer. */
+    /** Chooses the response to each Produce request, numbered from 0. Null means no response. */
     interface Script {
         Errors error(int request);
     }
@@ -48,15 +48,15 @@ final class FakeBroker implements AutoCloseable {
     final List<FakeBroker> cluster;
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ProtocolServer server;
-    private Script script = request -> Errors.NONE; // guarded by this, as what follows
-    private final List<RequestContext> silent = new ArrayList<>(); // whose frames are given back at the end
+    private Script script = request -> Errors.NONE; // this and the following fields are guarded by this
+    private final List<RequestContext> silent = new ArrayList<>(); // their frames are released on close
     private final Set<String> acks = new TreeSet<>();
     private int produced;
     private int leader;
     private int leaderEpoch;
     private int hint = -1;
 
-    /** @param cluster to which it is added: its brokers share the partition */
+    /** @param cluster the cluster to join; its brokers share the partition */
     FakeBroker(int id, List<FakeBroker> cluster) throws IOException {
         this.id = id;
         this.cluster = cluster;
@@ -82,13 +82,13 @@ final class FakeBroker implements AutoCloseable {
         script = newScript;
     }
 
-    /** What Metadata says of the leader. */
+    /** Sets the leader in Metadata responses. */
     synchronized void leader(int newLeader, int epoch) {
         leader = newLeader;
         leaderEpoch = epoch;
     }
 
-    /** The leader that errors tell of. */
+    /** Sets the leader hint in error responses. */
     synchronized void hint(int newHint) {
         hint = newHint;
     }
@@ -101,7 +101,7 @@ final class FakeBroker implements AutoCloseable {
         return partition.log.size();
     }
 
-    /** What produce requests asked for so far. */
+    /** Returns the acks values of the Produce requests so far. */
     synchronized Set<String> acks() {
         return Set.copyOf(acks);
     }

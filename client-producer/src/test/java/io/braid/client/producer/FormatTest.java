@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is written is what Kafka's own code reads, and hashes are what it computes. */
+/** Checks the batch format and the key hash against Kafka's implementation. */
 class FormatTest {
-    /** Batches are looked at here and never acknowledged: nobody is to watch that their memory comes back. */
+    /** Leak detection is off, because these batches are never acknowledged and so never released. */
     private final BufferPool pool = new BufferPool(new UnpooledByteBufAllocator(false, true), 10 << 20, 4096);
 
     private final Accumulator accumulator = new Accumulator(
@@ -35,10 +35,13 @@ class FormatTest {
         return drained.get(0);
     }
 
-    /** With more bytes than {@link RunningCrc#STEP_BYTES}, so that a plain batch's checksum is joined from its parts. */
+    /**
+     * Writes more than {@link RunningCrc#STEP_BYTES}, so that the checksum of an uncompressed batch is combined from
+     * parts.
+     */
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void kafkasCodeReadsTheBatch(CompressionCodec codec) {
+    void kafkaDecodesTheBatch(CompressionCodec codec) {
         accumulator.reroute(Tables.of("t", 0, 1));
         TopicState topic = accumulator.newTopic(Tables.of("t", 0, 1).topic("t").orElseThrow());
         Random random = new Random(5);
@@ -98,14 +101,14 @@ class FormatTest {
             accumulator.append(topic, p, 1, null, value, List.of(), null, () -> 1);
         }
 
-        // 61 bytes of header, some of the record's own, and the heap of a batch: no buffer for each
+        // A 61-byte header, the record overhead and the batch's heap overhead, but no buffer per partition.
         assertThat(accumulator.usedBytes()).isLessThan(partitions * (100L + 61 + 20 + Batch.HEAP_BYTES) + 8192);
         accumulator.identity(new ProducerIdentity(1, (short) 0));
         assertThat(accumulator.drain(accumulator.lanes().get(0), 10)).hasSize(partitions);
     }
 
     @Test
-    void hashesAsKafkaDoes() {
+    void partitionsKeysLikeKafka() {
         Random random = new Random(3);
         for (int length = 0; length < 100; length++) {
             byte[] key = new byte[length];

@@ -23,7 +23,7 @@ class ProduceCallTest {
             bound -> 0);
 
     @Test
-    void anAnswerForATopicThatWasMadeAnewMeanwhileFindsItsBatch() {
+    void responseForRecreatedTopicIsMatchedToItsBatch() {
         accumulator.reroute(Tables.of("t", 0, 1));
         TopicState topic = accumulator.newTopic(Tables.of("t", 0, 1).topic("t").orElseThrow());
         accumulator.append(topic, 0, 1, null, new byte[10], List.of(), null, () -> 1);

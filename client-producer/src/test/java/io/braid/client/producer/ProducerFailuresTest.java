@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What becomes of records when brokers fail, answer late, or refuse. */
+/** Tests how records complete when brokers fail, respond late or reject them. */
 class ProducerFailuresTest {
     private List<FakeBroker> brokers;
 
@@ -67,7 +67,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void aRequestWithoutAnswerIsSentAgainOverAnotherConnection() throws Exception {
+    void requestWithoutResponseIsResentOnNewConnection() throws Exception {
         brokers.get(0).script(request -> request == 0 ? null : Errors.NONE);
         try (Producer<byte[], Integer> producer = builder().build()) {
             awaitAll(send(producer, 0, 20));
@@ -76,7 +76,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void conditionIsNotSentToWhoeverWouldIgnoreIt() throws Exception {
+    void conditionIsNotSentToBrokerThatWouldIgnoreIt() throws Exception {
         try (Producer<byte[], Integer> producer = builder().build()) {
             CompletableFuture<RecordMetadata> sent = producer.sendIfEndIs(0, new ProducerRecord<>("t", null, 1));
 
@@ -88,7 +88,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void errorsThatPassAreNotSeen() throws Exception {
+    void retriableErrorsAreNotReported() throws Exception {
         Errors[] errors = {
             Errors.NOT_ENOUGH_REPLICAS,
             Errors.KAFKA_STORAGE_ERROR,
@@ -104,7 +104,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void withoutAllAcknowledgementsNothingIsRecognisedAsARepetition() throws Exception {
+    void acksLeaderDisablesIdempotence() throws Exception {
         brokers.get(0).script(request -> request % 3 == 1 ? Errors.NOT_ENOUGH_REPLICAS : Errors.NONE);
         try (Producer<byte[], Integer> producer =
                 builder().acks(Acks.LEADER).maxRequestsInFlight(1).build()) {
@@ -119,7 +119,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void withoutAcknowledgementsARefusalCostsWhatWasOnItsWayAndNoMore() throws Exception {
+    void withAcksNoneRejectionLosesOnlyInFlightRecords() throws Exception {
         brokers.get(0).script(request -> request == 1 ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
         try (Producer<byte[], Integer> producer = builder().acks(Acks.NONE).build()) {
             CompletableFuture<RecordMetadata> first = send(producer, 0, 1).get(0);
@@ -215,7 +215,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void aHintLeadsToTheNewLeaderAtOnce() throws Exception {
+    void leaderHintRedirectsImmediately() throws Exception {
         brokers.get(0).script(request -> Errors.NOT_LEADER_OR_FOLLOWER);
         brokers.get(0).hint(1);
         try (Producer<byte[], Integer> producer = builder().build()) {
@@ -223,11 +223,11 @@ class ProducerFailuresTest {
             awaitAll(send(producer, 1, 50));
         }
         expectLog(50);
-        assertThat(brokers.get(0).produced()).as("the old leader is asked once").isEqualTo(1);
+        assertThat(brokers.get(0).produced()).as("requests to the old leader").isEqualTo(1);
     }
 
     @Test
-    void whatIsNotAcknowledgedInTimeFailsAndWhatFollowsGoesOn() throws Exception {
+    void expiredRecordsFailAndLaterRecordsSucceed() throws Exception {
         brokers.get(0).script(request -> Errors.NOT_ENOUGH_REPLICAS);
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Producer<byte[], Integer> producer = builder()
@@ -253,7 +253,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void aFinalErrorFailsItsRecordsAndNotTheNext() throws Exception {
+    void fatalErrorFailsOnlyItsOwnRecords() throws Exception {
         brokers.get(0).script(request -> request == 1 ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.NONE);
         try (Producer<byte[], Integer> producer = builder().build()) {
             awaitAll(send(producer, 0, 1));
@@ -267,7 +267,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void fullMemoryBlocksOrFailsAtOnce() throws Exception {
+    void fullBufferBlocksOrFailsImmediately() throws Exception {
         brokers.get(0).script(request -> null);
         try (Producer<byte[], Integer> producer = builder()
                 .client(c -> c.requestTimeout(Duration.ofSeconds(20)))
@@ -319,7 +319,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void whatCannotBeSentFailsBeforeItIs() {
+    void invalidRecordsFailBeforeBeingSent() {
         try (Producer<byte[], Integer> producer = Producer.<byte[], Integer>builder(
                         brokers.get(0).bootstrap(), Serializer.bytes(), (topic, n) -> {
                             if (n < 0) {
@@ -355,7 +355,7 @@ class ProducerFailuresTest {
     }
 
     @Test
-    void bootstrapsAgainWhenAllKnownBrokersAreGone() throws Exception {
+    void bootstrapsAgainWhenAllKnownBrokersAreUnreachable() throws Exception {
         List<FakeBroker> first = FakeBroker.cluster(1);
         String bootstrap = first.get(0).bootstrap() + "," + brokers.get(0).bootstrap();
         try (Producer<byte[], Integer> producer = Producer.<byte[], Integer>builder(

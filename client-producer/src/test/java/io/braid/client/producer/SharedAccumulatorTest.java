@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Threads that wait for memory, and the event loop that gets it for them. */
+/** Tests threads that wait for memory while the event loop frees it. */
 class SharedAccumulatorTest {
     private static final byte[] VALUE = new byte[1000];
 
@@ -22,7 +22,7 @@ class SharedAccumulatorTest {
             bound -> 0));
 
     @Test
-    void whoWaitsForMemoryIsWokenWhenThereIsSomeAndNotByEachLook() throws Exception {
+    void waitingThreadIsWokenOnlyWhenMemoryIsFreed() throws Exception {
         shared.change(accumulator -> {
             accumulator.reroute(Tables.of("t", 0, 1));
             accumulator.identity(new ProducerIdentity(42, (short) 3));

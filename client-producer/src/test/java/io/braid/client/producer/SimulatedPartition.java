@@ -9,7 +9,10 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** A partition as brokers keep it: its records, and by producer the last five batches (KIP-98). For one thread. */
+/**
+ * A model of a partition on a broker: its records, and the last five batches of each producer (KIP-98). Not
+ * thread-safe.
+ */
 final class SimulatedPartition {
     private static final int KEPT = 5;
 
@@ -22,15 +25,15 @@ final class SimulatedPartition {
         final ArrayDeque<int[]> last = new ArrayDeque<>(); // sequence, count, base offset
     }
 
-    /** Whose repetitions it would recognise. */
+    /** Returns the number of producers whose duplicates would be detected. */
     int producers() {
         return producers.size();
     }
 
     /**
-     * What came of an append.
+     * The result of an append.
      *
-     * @param baseOffset where the log ends instead, if the condition does not hold
+     * @param baseOffset the log end offset instead, if the condition was not met
      */
     record Outcome(Errors error, long baseOffset) {}
 
@@ -38,7 +41,7 @@ final class SimulatedPartition {
         return append(producerId, epoch, sequence, values, Batch.ANYWHERE);
     }
 
-    /** @param onlyAt where the log has to end */
+    /** @param onlyAt the required log end offset */
     Outcome append(long producerId, short epoch, int sequence, List<Integer> values, long onlyAt) {
         if (producerId == RecordBatch.NO_PRODUCER_ID
                 && epoch == RecordBatch.NO_PRODUCER_EPOCH

@@ -6,13 +6,13 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Records that name no partition. */
+/** Tests records without an explicit partition. */
 class StickyPartitionTest {
     private static final int BATCH_BYTES = 16 << 10;
     private static final int PARTITIONS = 8;
 
     @Test
-    void recordsFillABatchBeforeTheyGoElsewhere() {
+    void stickyPartitionChangesAfterFullBatch() {
         BufferPool pool = new BufferPool(new UnpooledByteBufAllocator(false, true), 1 << 20, 4096);
         Accumulator accumulator = new Accumulator(
                 new AccumulatorSettings(
@@ -30,7 +30,7 @@ class StickyPartitionTest {
         }
 
         List<Batch> batches = accumulator.drain(accumulator.lanes().get(0), 10);
-        // "The next one at random" is here always 0, or 1 after 0.
+        // Here the random choice is always 0, which becomes 1 if the current partition is 0.
         assertThat(batches).extracting(batch -> batch.partition.partition).containsExactly(0, 1);
         assertThat(batches).extracting(batch -> batch.count).containsExactly(16, 16);
         assertThat(batches).allMatch(batch -> BATCH_BYTES - batch.bytes < 1000);

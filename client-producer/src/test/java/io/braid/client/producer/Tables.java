@@ -14,7 +14,7 @@ final class Tables {
 
     private Tables() {}
 
-    /** One topic whose partitions have these leaders, of brokers 0 to 9. */
+    /** Returns a table with one topic whose partitions have the given leaders, out of brokers 0 to 9. */
     static RoutingTable of(String topic, int epoch, int... leaders) {
         int[] epochs = new int[leaders.length];
         Arrays.fill(epochs, epoch);

@@ -8,7 +8,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** A batch as it is on the wire, read by Kafka's own code. */
+/** A batch in wire format, decoded by Kafka's classes. */
 final class WireBatch {
     final RecordBatch batch;
     final List<Record> records = new ArrayList<>();
@@ -19,7 +19,7 @@ final class WireBatch {
         batch.iterator().forEachRemaining(records::add);
     }
 
-    /** Seals the batch and reads what would be sent. */
+    /** Seals the batch and decodes the bytes that would be sent. */
     static WireBatch of(Batch batch, CompressionCodec codec) {
         BatchWriter.compress(batch, codec);
         BatchWriter.seal(batch, codec);
@@ -37,7 +37,7 @@ final class WireBatch {
         return new WireBatch(batches.get(0));
     }
 
-    /** The values, each of which is an int. */
+    /** Returns the values as ints. */
     List<Integer> ints() {
         return records.stream().map(record -> record.value().getInt()).toList();
     }

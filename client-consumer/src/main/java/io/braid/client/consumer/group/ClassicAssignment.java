@@ -27,11 +27,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 
 /**
- * Assigning by a member, with Apache Kafka's assignors: whoever leads a mixed group decides the same. They remember their own
- * assignment between generations, since sticky ones tell it to the leader. Owned by its membership; pure.
+ * Client-side assignment with Apache Kafka's assignors, so the result in a mixed group does not depend on which client
+ * leads it. The assignor instances are kept between generations, because sticky assignors report their previous
+ * assignment to the leader. Owned by its membership; does no I/O.
  */
 final class ClassicAssignment {
-    private static final Node[] NOWHERE = {}; // racks of replicas play no part
+    private static final Node[] NOWHERE = {}; // replica racks are ignored
 
     private final GroupConfig config;
     private final Map<ClassicAssignor, ConsumerPartitionAssignor> assignors = new EnumMap<>(ClassicAssignor.class);
@@ -41,7 +42,7 @@ final class ClassicAssignment {
         forget();
     }
 
-    /** The member starts anew: what it had means nothing any more. */
+    /** Resets the assignors when the member starts over. */
     void forget() {
         config.classicAssignors().forEach(assignor -> assignors.put(assignor, make(assignor)));
     }
@@ -54,20 +55,22 @@ final class ClassicAssignment {
         };
     }
 
-    /** Whether members keep what stays with them in a rebalance (KIP-429): if everything that the member can do allows it. */
+    /**
+     * Returns whether rebalances are cooperative (KIP-429), which requires all configured assignors to be cooperative.
+     */
     boolean cooperative() {
         return config.classicAssignors().stream().allMatch(assignor -> assignor == ClassicAssignor.COOPERATIVE_STICKY);
     }
 
-    /** What the member tells the leader, for one of its assignors. */
+    /** Returns the subscription that the member sends to the leader for one assignor. */
     byte[] subscription(ClassicAssignor assignor, Set<String> topics, PartitionSet owned, int generation) {
         ByteBuffer userData = assignors.get(assignor).subscriptionUserData(topics);
         return ConsumerProtocolCodec.subscription(
                 topics, Optional.ofNullable(userData), owned, generation, config.rackId());
     }
 
-    /** What the member was told: takes note of it and gives the partitions. */
-    @SuppressWarnings("removal") // assignors are told of a generation in no other way
+    /** Passes the member's assignment to the assignor and returns the partitions. */
+    @SuppressWarnings("removal") // the only way to pass a generation to an assignor
     List<TopicPartition> accept(String protocol, byte[] bytes, MemberIdentity identity) {
         Assignment assignment = ConsumerProtocolCodec.assignment(bytes);
         ConsumerGroupMetadata metadata =
@@ -83,7 +86,7 @@ final class ClassicAssignment {
                 .orElseThrow(() -> notOffered(protocol));
     }
 
-    /** The topics that members of a group subscribe to. */
+    /** Returns the topics to which any member of the group subscribes. */
     static Set<String> topics(List<JoinGroupResponseMember> members) {
         Set<String> topics = new TreeSet<>();
         members.forEach(member -> topics.addAll(ConsumerProtocolCodec.subscription(member.metadata(), Optional.empty())
@@ -92,8 +95,8 @@ final class ClassicAssignment {
     }
 
     /**
-     * As the leader: who gets what, as the bytes to send; topics that are not known are left out. The computation may take
-     * long, and may be made by any thread; it fails with a SchemaException when a member said what cannot be read.
+     * Returns the leader's computation of every member's serialized assignment, ignoring unknown topics. It may be slow
+     * and may run on any thread. It throws a SchemaException if a member's subscription is malformed.
      */
     Supplier<Map<String, byte[]>> computation(
             String protocol, List<JoinGroupResponseMember> members, Map<String, KnownTopic> topics) {
@@ -120,7 +123,7 @@ final class ClassicAssignment {
     }
 
     private static IllegalStateException notOffered(String protocol) {
-        return new IllegalStateException("the group chose " + protocol + ", which was not offered");
+        return new IllegalStateException("the group chose assignor " + protocol + ", which this member did not offer");
     }
 
     private static Cluster cluster(Map<String, KnownTopic> topics) {

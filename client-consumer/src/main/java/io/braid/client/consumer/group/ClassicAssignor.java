@@ -1,12 +1,20 @@
 package io.braid.client.consumer.group;
 
-/** How the leading member of a classic group assigns, by the names and rules of Apache Kafka's assignors. */
+/**
+ * The assignment strategies for the classic group protocol. Their names and behavior match Apache Kafka's assignors.
+ */
 public enum ClassicAssignor {
-    /** Topic by topic, neighbours together; partitions with the same number of several topics meet at one member. Eager. */
+    /**
+     * Assigns consecutive ranges of each topic, so that equally numbered partitions of several topics go to the same
+     * member. Uses eager rebalancing.
+     */
     RANGE("range"),
-    /** Partitions stay where they are as far as balance allows; all are given up for a rebalance. Eager. */
+    /** Keeps as many partitions in place as balance allows. Uses eager rebalancing, which revokes all partitions. */
     STICKY("sticky"),
-    /** Partitions stay where they are, and only those that move are given up. Cooperative. */
+    /**
+     * Keeps partitions in place like {@link #STICKY}. Uses cooperative rebalancing, which revokes only the partitions
+     * that move.
+     */
     COOPERATIVE_STICKY("cooperative-sticky");
 
     private final String protocolName;
@@ -15,7 +23,7 @@ public enum ClassicAssignor {
         this.protocolName = protocolName;
     }
 
-    /** In JoinGroup requests. */
+    /** Returns the name used in JoinGroup requests. */
     public String protocolName() {
         return protocolName;
     }

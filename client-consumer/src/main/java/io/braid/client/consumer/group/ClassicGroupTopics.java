@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * What a member of a classic group has to know of topics: those that match its expression, and as the leader how many
- * partitions the group's topics have. Pure; owned by its membership.
+ * The topic metadata that a classic member needs: the topics that match its pattern and, if it is the leader, the
+ * partition counts of the group's topics. Owned by its membership; does no I/O.
  */
 final class ClassicGroupTopics {
     private final long ageNs;
@@ -21,10 +21,10 @@ final class ClassicGroupTopics {
     private Optional<Set<String>> matching = Optional.empty();
     private Set<String> led = Set.of();
     private boolean leads;
-    private Optional<Map<String, Integer>> counts = Optional.empty(); // of what is led, when last looked
+    private Optional<Map<String, Integer>> counts = Optional.empty(); // partition counts of the group's topics at the last lookup
     private long nextNs;
 
-    /** @param ageNs how often to look again */
+    /** @param ageNs the refresh interval */
     ClassicGroupTopics(long ageNs, long nowNs) {
         this.ageNs = ageNs;
         this.nextNs = nowNs;
@@ -38,17 +38,17 @@ final class ClassicGroupTopics {
         }
     }
 
-    /** Whether it is known which topics are subscribed to. */
+    /** Returns whether the subscribed topics are known. */
     boolean ready() {
         return subscription.expression().isEmpty() || matching.isPresent();
     }
 
-    /** What is subscribed to, as far as it is known. */
+    /** Returns the subscribed topics that are known so far. */
     Set<String> topics() {
         return subscription.expression().isEmpty() ? subscription.topics() : matching.orElse(Set.of());
     }
 
-    /** This member leads, and looks after the topics of all members. */
+    /** Makes this member the leader, which monitors the topics of all members. */
     MemberEvent lead(Set<String> groupTopics, long nowNs) {
         leads = true;
         led = Set.copyOf(groupTopics);
@@ -57,16 +57,16 @@ final class ClassicGroupTopics {
         return new MemberEvent.WantTopics(led, Set.of());
     }
 
-    /** Another one leads. */
+    /** Makes this member a follower. */
     void follow() {
         leads = false;
         led = Set.of();
         counts = Optional.empty();
     }
 
-    // ---- looking
+    // ---- lookups
 
-    /** What is to be looked up now. */
+    /** Returns the lookups that are due. */
     List<MemberEvent> look(long nowNs) {
         List<MemberEvent> wanted = new ArrayList<>();
         if (nextNs() != Long.MAX_VALUE && nowNs - nextNs >= 0) {
@@ -85,7 +85,7 @@ final class ClassicGroupTopics {
         return leads || subscription.expression().isPresent() ? nextNs : Long.MAX_VALUE;
     }
 
-    /** All topics there are. True when others match than before. */
+    /** Matches the pattern against all topics. Returns true if the matching set has changed. */
     boolean onAll(Collection<KnownTopic> topics) {
         if (subscription.expression().isEmpty()) {
             return false;
@@ -98,7 +98,7 @@ final class ClassicGroupTopics {
         return !matching.equals(before);
     }
 
-    /** A topic is there. If it was not when the leader looked, it looks again. */
+    /** Notes that a topic exists, and schedules a lookup if the leader's last one did not find it. */
     void onThere(String topic, long nowNs) {
         boolean missing = leads
                 && led.contains(topic)
@@ -108,7 +108,10 @@ final class ClassicGroupTopics {
         }
     }
 
-    /** What was found of the topics that are led, or were. True when partitions were added, or topics came or went. */
+    /**
+     * Updates the partition counts of the group's topics. Returns true if a count changed or a topic was created or
+     * deleted.
+     */
     boolean onLed(Collection<KnownTopic> topics) {
         if (!leads) {
             return false;

@@ -21,20 +21,21 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.SchemaException;
 
 /**
- * A member of the classic protocol: all join, one of them assigns, each asks for its part (JoinGroup, SyncGroup); heartbeats
- * tell when to do it again. With cooperative assignors alone, partitions that stay are kept through a rebalance, and what was
- * given up is assigned by one more (KIP-429); else everything is given up before joining. Static members (KIP-345) say no
- * goodbye. Partitions are known by names only.
+ * A member of the classic protocol. All members send JoinGroup, the leader computes the assignment, and each member
+ * gets its share with SyncGroup. Heartbeat responses announce the next rebalance. If all assignors are cooperative, a
+ * member keeps the partitions that do not move, and a second rebalance assigns the revoked ones (KIP-429). Otherwise it
+ * revokes everything before joining. Static members (KIP-345) do not send LeaveGroup. Topics are identified by name
+ * only.
  */
 final class ClassicMembership extends MembershipLife {
     private static final int NO_GENERATION = -1;
 
-    /** What is next to be done by a member that joins. */
+    /** The next step of a joining member. */
     private enum Step {
-        /** The topics that match the expression are not known yet. */
+        /** The topics that match the pattern are not yet known. */
         LOOK,
         JOIN,
-        /** This is the leader, and waits for what is known of the group's topics, and then for the assignment. */
+        /** The leader is waiting for the metadata of the group's topics, and then for the computed assignment. */
         ASSIGN,
         SYNC
     }
@@ -49,15 +50,15 @@ final class ClassicMembership extends MembershipLife {
     private String protocol = "";
     private Optional<MemberCall> inFlight = Optional.empty();
     private long nextHeartbeatNs;
-    private boolean rejoinWhenGiven; // a new round is wanted as soon as nothing is being given up
+    private boolean rejoinWhenGiven; // rejoin as soon as no revocation is in progress
     private PartitionSet target = PartitionSet.EMPTY;
-    private int rounds; // of joining that this member went through
+    private int rounds; // the number of joins completed
 
-    private List<JoinGroupResponseMember> members = List.of(); // as the leader
-    private List<SyncGroupRequestAssignment> assigned = List.of(); // likewise
-    private boolean computing; // likewise: the parts of this round
+    private List<JoinGroupResponseMember> members = List.of(); // leader only
+    private List<SyncGroupRequestAssignment> assigned = List.of(); // leader only
+    private boolean computing; // leader only: this round's assignment has been started
 
-    /** @param topicsAgeNs how often to look for partitions that were added, as the leader, and for topics that match */
+    /** @param topicsAgeNs how often to check for matching topics and, as the leader, for new partitions */
     ClassicMembership(GroupConfig config, Backoff backoff, long topicsAgeNs, long nowNs) {
         super(config, backoff, nowNs);
         this.assignment = new ClassicAssignment(config);
@@ -65,7 +66,7 @@ final class ClassicMembership extends MembershipLife {
         this.topics = new ClassicGroupTopics(topicsAgeNs, nowNs);
     }
 
-    // ---- coming and going
+    // ---- joining and leaving
 
     @Override
     void onJoin(long nowNs) {
@@ -88,11 +89,11 @@ final class ClassicMembership extends MembershipLife {
             step = Step.LOOK;
             beginIfReady();
         } else {
-            rejoinWhenGiven = true; // this round goes on with the old subscription, and the next one follows
+            rejoinWhenGiven = true; // finish this round with the old subscription, then rejoin
         }
     }
 
-    /** Joins again with what is owned. */
+    /** Rejoins with the owned partitions. */
     private void startRound() {
         rejoinWhenGiven = false;
         rejoin();
@@ -107,7 +108,10 @@ final class ClassicMembership extends MembershipLife {
         }
     }
 
-    /** Gives up what must not be owned while joining: everything, or only what is not subscribed any more. */
+    /**
+     * Revokes the partitions that must not be owned while joining: all of them, or only unsubscribed ones if
+     * cooperative.
+     */
     private void prepare() {
         PartitionSet owned = ownership.owned();
         PartitionSet surplus = assignment.cooperative() ? owned.minus(of(topics.topics(), owned)) : owned;
@@ -129,7 +133,7 @@ final class ClassicMembership extends MembershipLife {
     @Override
     boolean mustSayGoodbye() {
         boolean inGroup = !memberId.isEmpty() && config.instanceId().isEmpty();
-        inFlight = Optional.empty(); // whatever was asked: its answer means nothing any more
+        inFlight = Optional.empty(); // ignore the response to any outstanding request
         generation = NO_GENERATION;
         return inGroup;
     }
@@ -191,7 +195,7 @@ final class ClassicMembership extends MembershipLife {
         return asks ? Math.min(nextNs, Math.max(nowNs, notBeforeNs())) : nextNs;
     }
 
-    // ---- answers
+    // ---- responses
 
     @Override
     public void onNoAnswer(MemberCall call, long nowNs) {
@@ -207,7 +211,7 @@ final class ClassicMembership extends MembershipLife {
         }
     }
 
-    /** Whether an answer is the one that is waited for: a leave does not wait for what was asked before it. */
+    /** Returns whether this is the awaited request. Leaving does not wait for earlier requests. */
     private boolean isCurrent(MemberCall call) {
         return inFlight.filter(call::equals).isPresent();
     }
@@ -231,7 +235,7 @@ final class ClassicMembership extends MembershipLife {
             }
             default -> {
                 memberId = "";
-                onLeft(nowNs); // whatever the answer is, there is nothing more to do about it
+                onLeft(nowNs); // no error requires further action
             }
         }
     }
@@ -253,14 +257,15 @@ final class ClassicMembership extends MembershipLife {
             members = answer.members();
             computing = false;
             if (answer.leader().equals(memberId)) {
-                // With skip the coordinator has an assignment already, but nobody else looks after the topics.
+                // With skipAssignment, the coordinator already has an assignment, but the leader must still monitor
+                // the topics.
                 step = answer.skipAssignment() ? Step.SYNC : Step.ASSIGN;
                 ownership.add(topics.lead(ClassicAssignment.topics(members), nowNs));
             } else {
                 step = Step.SYNC;
                 topics.follow();
             }
-        } else { // what is owned is given up already, on the way out
+        } else { // the member is leaving and has already revoked its partitions
             memberId = answer.memberId();
             generation = answer.generationId();
         }
@@ -274,12 +279,12 @@ final class ClassicMembership extends MembershipLife {
         }
         noPause(nowNs);
         if (phase() != Phase.JOINING) {
-            return; // on the way out
+            return; // the member is leaving
         }
         try {
             target = PartitionSet.of(assignment.accept(protocol, answer.assignment(), identity()));
         } catch (SchemaException e) {
-            fail(Errors.INCONSISTENT_GROUP_PROTOCOL, "the leader's assignment cannot be read: " + e.getMessage());
+            fail(Errors.INCONSISTENT_GROUP_PROTOCOL, "cannot parse the leader's assignment: " + e.getMessage());
             return;
         }
         joined();
@@ -345,7 +350,7 @@ final class ClassicMembership extends MembershipLife {
 
     private void onRebalance(ApiKeys asked, long nowNs) {
         if (!minded()) {
-            return; // on the way out
+            return; // the member is leaving
         }
         if (asked == ApiKeys.JOIN_GROUP) {
             pause(nowNs);
@@ -392,7 +397,7 @@ final class ClassicMembership extends MembershipLife {
             return;
         }
         if (parts.isEmpty()) {
-            fail(Errors.INCONSISTENT_GROUP_PROTOCOL, "a member's subscription cannot be read");
+            fail(Errors.INCONSISTENT_GROUP_PROTOCOL, "cannot parse a member's subscription");
             return;
         }
         assigned = new ArrayList<>();
@@ -410,7 +415,7 @@ final class ClassicMembership extends MembershipLife {
         }
     }
 
-    // ---- what is seen
+    // ---- state
 
     @Override
     public MemberIdentity identity() {

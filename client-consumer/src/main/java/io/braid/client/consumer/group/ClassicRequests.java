@@ -12,8 +12,8 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Makes the requests of a member of the classic protocol. Answers to JoinGroup and SyncGroup may take as long as the slowest member
- * takes to join, for which {@link GroupConfig#maxPollInterval} is the limit. Owned by its membership.
+ * Builds the requests of a classic member. JoinGroup and SyncGroup responses can wait for the slowest member to join,
+ * up to {@link GroupConfig#maxPollInterval}. Owned by its membership.
  */
 final class ClassicRequests {
     private static final String PROTOCOL_TYPE = "consumer";
@@ -36,11 +36,11 @@ final class ClassicRequests {
     }
 
     /**
-     * A request to join.
+     * Builds a JoinGroup request.
      *
-     * @param memberId empty when the coordinator has given none
-     * @param topics that are subscribed to
-     * @param owned what the member keeps, by the assignment of this generation
+     * @param memberId empty if the coordinator has not assigned one
+     * @param topics the subscribed topics
+     * @param owned the partitions that the member keeps from this generation
      */
     MemberCall join(String memberId, int generation, Set<String> topics, PartitionSet owned) {
         JoinGroupRequestData request = new JoinGroupRequestData()
@@ -60,7 +60,7 @@ final class ClassicRequests {
         return new MemberCall(ApiKeys.JOIN_GROUP, JOIN_VERSIONS, request, slowTimeoutMs());
     }
 
-    /** @param assigned as the leader, what all members get; else nothing */
+    /** @param assigned the assignments of all members if this is the leader; otherwise empty */
     MemberCall sync(String memberId, int generation, String protocol, List<SyncGroupRequestAssignment> assigned) {
         SyncGroupRequestData request = new SyncGroupRequestData()
                 .setGroupId(config.groupId())

@@ -2,7 +2,7 @@ package io.braid.client.consumer.group;
 
 import java.util.Optional;
 
-/** One call to commit: done when every partition of it is. Owned by its {@link CommitQueue}. */
+/** One commit call, which completes when all its partitions have. Owned by its {@link CommitQueue}. */
 final class Commit {
     final long deadlineNs;
     private int left;
@@ -18,12 +18,12 @@ final class Commit {
         return done;
     }
 
-    /** Of a commit that is done: why it failed, if it did; the first reason of several. */
+    /** Returns the first failure of a completed commit, if any. */
     Optional<RuntimeException> failure() {
         return failure;
     }
 
-    /** One partition is settled. True when that was the last of a commit that was not done before. */
+    /** Records the result for one partition. Returns true if this completed the commit. */
     boolean settle(Optional<RuntimeException> outcome) {
         left--;
         if (failure.isEmpty()) {
@@ -32,13 +32,13 @@ final class Commit {
         return left == 0 && finish();
     }
 
-    /** True unless it was done before. */
+    /** Fails the commit. Returns false if it had already completed. */
     boolean expire(RuntimeException reason) {
         failure = done ? failure : Optional.of(reason);
         return finish();
     }
 
-    /** True unless it was done before. */
+    /** Completes the commit. Returns false if it had already completed. */
     boolean finish() {
         boolean now = !done;
         done = true;

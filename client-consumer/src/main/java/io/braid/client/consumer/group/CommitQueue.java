@@ -19,12 +19,12 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Commits that wait to be sent, and those on their way: one request at a time, so that a partition's commits take effect in
- * their order whatever is tried again. What waits is merged, the newest offset of a partition counts; an offset whose request
- * failed goes back to those that wait, unless a newer one is there. Pure; owned by the member's event loop.
+ * Queues offset commits and sends one request at a time, so that the commits of a partition take effect in order
+ * despite retries. Waiting commits are merged, keeping the newest offset of each partition. An offset from a failed
+ * request is requeued unless a newer one is waiting. Owned by the member's event loop; does no I/O.
  */
 final class CommitQueue {
-    /** About what a request may make the coordinator write at once: Kafka's limit of a batch is 1 MB. */
+    /** Limits how much one request makes the coordinator write, because Kafka limits a batch to 1 MB. */
     static final int MAX_REQUEST_BYTES = 512 << 10;
 
     private static final int BYTES_PER_PARTITION = 64;
@@ -35,11 +35,11 @@ final class CommitQueue {
     private final Set<Commit> open = new LinkedHashSet<>();
     private final List<Commit> finished = new ArrayList<>();
     private Map<TopicPartition, Entry> inFlight = Map.of();
-    private PartitionSet goneInFlight = PartitionSet.EMPTY; // what went to others since the request was sent
+    private PartitionSet goneInFlight = PartitionSet.EMPTY; // partitions reassigned since the request was sent
     private long notBeforeNs;
     private boolean paused;
 
-    /** @param commits that wait for this offset, or for a newer one of the partition */
+    /** @param commits the commits that are waiting for this offset or a newer one */
     private record Entry(OffsetAndMetadata offset, List<Commit> commits) {
         boolean wanted() {
             return commits.stream().anyMatch(commit -> !commit.done());
@@ -51,7 +51,7 @@ final class CommitQueue {
         this.backoff = backoff;
     }
 
-    /** Takes a commit behind all that came before. */
+    /** Queues a commit after all earlier ones. */
     Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, long deadlineNs) {
         Commit commit = new Commit(offsets.size(), deadlineNs);
         if (offsets.isEmpty()) {
@@ -68,12 +68,15 @@ final class CommitQueue {
         return commit;
     }
 
-    /** Commits that are not done yet. */
+    /** Returns the incomplete commits. */
     Collection<Commit> open() {
         return List.copyOf(open);
     }
 
-    /** What to send now, which is then on its way until {@link #onOutcomes} or {@link #onNoAnswer}; nothing if there is nothing. */
+    /**
+     * Returns the offsets to send now, which may be none. They are in flight until {@link #onOutcomes} or
+     * {@link #onNoAnswer} is called.
+     */
     Map<TopicPartition, OffsetAndMetadata> next(long nowNs) {
         if (!inFlight.isEmpty() || waiting.isEmpty() || (paused && nowNs - notBeforeNs < 0)) {
             return Map.of();
@@ -96,7 +99,7 @@ final class CommitQueue {
         return batch;
     }
 
-    /** When to ask for what to send, or to look for what expired: {@code Long.MAX_VALUE} for not before something happens. */
+    /** Returns the time of the next send or expiry, or {@code Long.MAX_VALUE} if there is none. */
     long nextNs(long nowNs) {
         if (open.isEmpty()) {
             return Long.MAX_VALUE;
@@ -108,7 +111,7 @@ final class CommitQueue {
         return nextNs;
     }
 
-    /** Fails commits whose time is over. */
+    /** Fails the commits whose deadline has passed. */
     void expire(long nowNs) {
         boolean some = false;
         for (Commit commit : open()) {
@@ -125,13 +128,13 @@ final class CommitQueue {
         }
     }
 
-    // ---- what became of them
+    // ---- results
 
     /**
-     * The coordinator answered.
+     * Handles the coordinator's response.
      *
-     * @param member whether the request was a member's: then an old epoch passes, since whoever lost a partition is told so by
-     *     {@link #onGone}
+     * @param member whether a group member sent the request. If so, a stale epoch is retriable, because
+     *     {@link #onGone} reports lost partitions.
      */
     void onOutcomes(Map<TopicPartition, Errors> outcomes, boolean member, long nowNs) {
         Map<TopicPartition, Entry> sent = takeInFlight();
@@ -156,7 +159,7 @@ final class CommitQueue {
         }
     }
 
-    /** Whether the coordinator acted on the request is not known: the same again does no harm. */
+    /** Requeues the offsets of a request whose outcome is unknown. Repeating a commit is harmless. */
     void onNoAnswer(long nowNs) {
         takeInFlight().forEach(this::putBack);
         goneInFlight = PartitionSet.EMPTY;
@@ -209,7 +212,7 @@ final class CommitQueue {
                 "the offset of " + partition + " was not committed for group " + groupId + ": " + reason);
     }
 
-    /** These partitions are not ours any more: what waits for them fails, and is not sent again. */
+    /** Fails the waiting commits of partitions that the member no longer owns, and prevents their retries. */
     void onGone(PartitionSet partitions) {
         if (!inFlight.isEmpty()) {
             goneInFlight = goneInFlight.union(partitions);
@@ -221,21 +224,21 @@ final class CommitQueue {
     }
 
     private CommitFailedException wentAway(TopicPartition partition) {
-        return refused(partition, "it went to another member");
+        return refused(partition, "the partition was assigned to another member");
     }
 
-    /** Everything that waits fails, and what is on its way is not waited for. */
+    /** Fails all waiting and in-flight commits. */
     void failAll(RuntimeException reason) {
         for (Commit commit : open()) {
             finish(commit, commit.expire(reason));
         }
         waiting.clear();
-        inFlight = Map.of(); // if it was sent, its answer finds nothing
+        inFlight = Map.of(); // a late response will find nothing to complete
     }
 
-    /** A commit for a partition that the member does not have. */
+    /** Returns the error for committing a partition that the member does not own. */
     CommitFailedException notOwned(TopicPartition partition) {
-        return refused(partition, "this member does not have it");
+        return refused(partition, "the partition is not assigned to this member");
     }
 
     private void settle(Entry entry, Optional<RuntimeException> outcome) {
@@ -249,7 +252,7 @@ final class CommitQueue {
         }
     }
 
-    /** Commits that came to their end since the last call, in the order in which they did. */
+    /** Returns the commits that have completed since the last call, in order of completion. */
     List<Commit> takeFinished() {
         List<Commit> taken = List.copyOf(finished);
         finished.clear();

@@ -11,7 +11,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The committed offsets of some partitions, asked for piece by piece. Pure; owned by the member's event loop. */
+/**
+ * Fetches the committed offsets of a set of partitions, one page at a time. Owned by the member's event loop; does no
+ * I/O.
+ */
 final class CommittedQuery {
     static final int MAX_PARTITIONS = 10_000;
 
@@ -41,12 +44,12 @@ final class CommittedQuery {
         failure = failure.or(() -> Optional.of(reason));
     }
 
-    /** The piece that is to be asked for next, until {@link #onFound} took what was found of it. */
+    /** Returns the partitions to request next. The result is the same until {@link #onFound} is called. */
     List<TopicPartition> next() {
         return List.copyOf(left.subList(Math.max(0, left.size() - MAX_PARTITIONS), left.size()));
     }
 
-    /** The answer for a piece. True when something of it has to be asked for again, after a pause. */
+    /** Processes the response for one page. Returns true if any partition must be retried after a backoff. */
     boolean onFound(List<TopicPartition> piece, Errors groupError, Map<TopicPartition, OffsetMessages.Fetched> answer) {
         if (groupError != Errors.NONE) {
             return passes(groupError);
@@ -66,7 +69,10 @@ final class CommittedQuery {
         return again;
     }
 
-    /** A member's epoch may be old when it asks, and is renewed by itself. */
+    /**
+     * Returns whether an error is retriable, and otherwise fails the query. A stale member epoch is retriable, because
+     * the member updates it.
+     */
     private boolean passes(Errors error) {
         boolean passes = error == Errors.STALE_MEMBER_EPOCH
                 || error == Errors.UNKNOWN_MEMBER_ID

@@ -18,9 +18,9 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.SchemaException;
 
 /**
- * What members of a classic group tell each other through the coordinator, in the bytes of Apache Kafka's consumers: a version
- * in two bytes, then the message of that version. A newer version than ours is read as ours: versions only add at the end.
- * Stateless.
+ * Encodes the messages that classic group members exchange through the coordinator, in the format of Apache Kafka's
+ * consumers: a two-byte version followed by the message. A newer version is parsed as the highest known one, because
+ * versions only append fields. Stateless.
  */
 final class ConsumerProtocolCodec {
     private ConsumerProtocolCodec() {}
@@ -45,7 +45,7 @@ final class ConsumerProtocolCodec {
         return bytes(message, ConsumerProtocolSubscription.HIGHEST_SUPPORTED_VERSION);
     }
 
-    /** @throws SchemaException when the bytes are no subscription */
+    /** @throws SchemaException if the bytes are not a valid subscription */
     static Subscription subscription(byte[] bytes, Optional<String> instanceId) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         try {
@@ -64,7 +64,7 @@ final class ConsumerProtocolCodec {
             subscription.setGroupInstanceId(instanceId);
             return subscription;
         } catch (BufferUnderflowException e) {
-            throw new SchemaException("not a subscription of the consumer protocol", e);
+            throw new SchemaException("invalid consumer protocol subscription", e);
         }
     }
 
@@ -83,9 +83,9 @@ final class ConsumerProtocolCodec {
     }
 
     /**
-     * No bytes are no partitions.
+     * Parses an assignment. An empty array means no partitions.
      *
-     * @throws SchemaException when the bytes are no assignment
+     * @throws SchemaException if the bytes are not a valid assignment
      */
     static Assignment assignment(byte[] bytes) {
         if (bytes.length == 0) {
@@ -101,7 +101,7 @@ final class ConsumerProtocolCodec {
                     .forEach(partition -> partitions.add(new TopicPartition(topic.topic(), partition))));
             return new Assignment(partitions, message.userData());
         } catch (BufferUnderflowException e) {
-            throw new SchemaException("not an assignment of the consumer protocol", e);
+            throw new SchemaException("invalid consumer protocol assignment", e);
         }
     }
 
@@ -112,7 +112,7 @@ final class ConsumerProtocolCodec {
     private static short version(ByteBuffer buffer, short highest) {
         short version = buffer.getShort();
         if (version < 0) {
-            throw new SchemaException("version " + version + " of the consumer protocol");
+            throw new SchemaException("invalid consumer protocol version " + version);
         }
         return (short) Math.min(version, highest);
     }

@@ -6,24 +6,27 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How a member takes part in its group. Immutable; the cluster's client brings request time-outs and back-off.
+ * The settings of a consumer's group membership. Request timeouts and backoff come from the client settings. Immutable.
  *
- * @param groupId the group; not empty
- * @param protocol which way to assign
- * @param instanceId makes the member static (KIP-345): its partitions wait for it while it is away, for a session timeout
- * @param rackId where the consumer is, for assignors that look at racks
- * @param serverAssignor consumer protocol: the coordinator's assignor; without, the coordinator's default
- * @param classicAssignors classic protocol: what this member can do, in order of preference; cooperative if all are
- * @param sessionTimeout classic protocol: a member that is silent for longer is dead; brokers have limits (6 s to 30 min). In
- *     the consumer protocol it is a setting of the group
- * @param heartbeatInterval classic protocol: between heartbeats, at most a third of the session timeout. In the consumer
- *     protocol the coordinator says it
- * @param maxPollInterval how long the application may take between two signs of life ({@link GroupMember#alive}), or for
- *     giving up partitions, before the member leaves the group or is thrown out
- * @param instanceWait how long a static member waits for another of its name to be gone
- * @param operationTimeout for a commit, a fetch of committed offsets and a leave, attempts included
- * @param leaveOnClose whether {@link GroupMember#leave} ends a dynamic membership at once (a static one always waits for its
- *     return); without, the group notices by the session timeout
+ * @param groupId the group id; must not be empty
+ * @param protocol the group protocol
+ * @param instanceId if present, makes the member static (KIP-345), so that its partitions are reserved for one
+ *     session timeout while it is away
+ * @param rackId the consumer's rack, for rack-aware assignors
+ * @param serverAssignor consumer protocol only: the server-side assignor, or empty for the coordinator's default
+ * @param classicAssignors classic protocol only: the supported assignors in order of preference; rebalancing is
+ *     cooperative if all of them are
+ * @param sessionTimeout classic protocol only: the time without heartbeats after which the member is removed,
+ *     within the brokers' limits (6 s to 30 min). In the consumer protocol, this is a group setting.
+ * @param heartbeatInterval classic protocol only: the time between heartbeats, at most a third of the session
+ *     timeout. In the consumer protocol, the coordinator sets it.
+ * @param maxPollInterval the maximum time between polls ({@link GroupMember#alive}), and for revoking partitions,
+ *     before the member leaves or is removed from the group
+ * @param instanceWait how long a static member waits for another member with the same instance id to leave
+ * @param operationTimeout the timeout, including retries, for committing offsets, fetching committed offsets and
+ *     leaving
+ * @param leaveOnClose whether a dynamic member leaves the group immediately on {@link GroupMember#leave}; if false,
+ *     it is removed after the session timeout. The group always waits for a static member to return.
  */
 public record GroupConfig(
         String groupId,
@@ -52,13 +55,12 @@ public record GroupConfig(
         Objects.requireNonNull(serverAssignor, "serverAssignor");
         classicAssignors = List.copyOf(classicAssignors);
         if (classicAssignors.isEmpty() || classicAssignors.stream().distinct().count() < classicAssignors.size()) {
-            throw new IllegalArgumentException("classicAssignors must name each assignor once: " + classicAssignors);
+            throw new IllegalArgumentException("classicAssignors must contain at least one assignor and no duplicates: " + classicAssignors);
         }
         range("sessionTimeout", sessionTimeout, 1);
         range("heartbeatInterval", heartbeatInterval, 1);
         if (heartbeatInterval.multipliedBy(3).compareTo(sessionTimeout) > 0) {
-            throw new IllegalArgumentException("heartbeatInterval must be at most a third of sessionTimeout: "
-                    + heartbeatInterval + " of " + sessionTimeout);
+            throw new IllegalArgumentException("heartbeatInterval must be at most a third of sessionTimeout: " + heartbeatInterval + ", " + sessionTimeout);
         }
         range("maxPollInterval", maxPollInterval, 1);
         range("instanceWait", instanceWait, 0);
@@ -71,12 +73,12 @@ public record GroupConfig(
         }
     }
 
-    /** Settings with their defaults, which are kafka-clients' where those have them. */
+    /** Returns a builder that starts with Kafka's defaults wherever Kafka has an equivalent setting. */
     public static Builder builder(String groupId) {
         return new Builder(groupId);
     }
 
-    /** Collects settings; not thread-safe. */
+    /** Builds a {@link GroupConfig}. Not thread-safe. */
     public static final class Builder {
         private final String groupId;
         private GroupProtocol protocol = GroupProtocol.AUTO;
@@ -152,9 +154,9 @@ public record GroupConfig(
         }
 
         /**
-         * The settings.
+         * Validates and returns the settings.
          *
-         * @throws IllegalArgumentException that names the setting which is out of range
+         * @throws IllegalArgumentException if a setting is out of range
          */
         public GroupConfig build() {
             return new GroupConfig(

@@ -35,40 +35,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of a consumer group, and the group's committed offsets. Owned by the event loop of the cluster's client: every
- * method is called there, futures complete there, and the listener hears there. Only {@link #alive}, {@link #state} and {@link
- * #identity} may be called by any thread.
+ * One member of a consumer group, with access to the group's committed offsets. Owned by the cluster client's event
+ * loop, on which methods must be called, futures complete and the listener runs. Only {@link #alive}, {@link #state}
+ * and {@link #identity} may be called on any thread.
  *
- * <p>Offsets can be committed and fetched without {@link #start}: then for a group without members, as consumers do that assign
- * partitions by themselves.
+ * <p>Offsets can be committed and fetched without calling {@link #start}, as consumers with manual assignment do. The
+ * group must then have no members.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 public final class GroupMember {
     private static final Logger log = LoggerFactory.getLogger(GroupMember.class);
 
-    /** Hears of partitions, on the event loop; must not block it. */
+    /** Receives assignment changes on the event loop. Must not block. */
     public interface Listener {
         /**
-         * These partitions go to other members. The member keeps them, and commits for them are taken, until the future
-         * completes (on any thread) and what was committed until then is; a failed future counts as a complete one. If it takes
-         * longer than {@link GroupConfig#maxPollInterval}, the coordinator throws the member out and {@link #onLost} follows.
+         * Called when partitions are being reassigned. The member keeps them, and can commit their offsets, until the
+         * returned future completes (on any thread, normally or not) and all commits made so far have finished. If that
+         * takes longer than {@link GroupConfig#maxPollInterval}, the coordinator removes the member and {@link #onLost}
+         * follows.
          */
         CompletableFuture<Void> onRevoke(PartitionSet revoked);
 
         /**
-         * These partitions came.
+         * Called when partitions have been assigned.
          *
-         * @param added may be empty, when a rebalance changed nothing
-         * @param whole all that the member has now
+         * @param added the new partitions; empty if a rebalance changed nothing
+         * @param whole the member's entire assignment
          */
         void onAssign(PartitionSet added, PartitionSet whole);
 
-        /** These partitions are gone, and may already be at other members: nothing can be committed for them any more. */
+        /**
+         * Called when partitions have been lost. Other members may already own them, so their offsets can no longer be
+         * committed.
+         */
         void onLost(PartitionSet lost);
 
         /**
-         * The membership has ended for a reason that trying again does not mend; {@link #onLost} came before if there was
-         * anything to lose.
+         * Called when membership ends with a non-retriable error. If the member had partitions, {@link #onLost} is
+         * called first.
          */
         void onFailed(KafkaException fatal);
     }
@@ -98,7 +102,7 @@ public final class GroupMember {
     private volatile long aliveNs = System.nanoTime();
     private volatile MemberState state = MemberState.OUTSIDE;
     private volatile MemberIdentity identity = MemberIdentity.NONE;
-    /** Set last: what is made here may wake the event loop before the rest is there. */
+    /** Set last, because components created in the constructor may wake the event loop before it finishes. */
     private volatile boolean made;
 
     public GroupMember(ClusterClient cluster, GroupConfig config, Listener listener) {
@@ -123,9 +127,12 @@ public final class GroupMember {
         return new Backoff(first, cluster.config().retryBackoffMax(), random::nextDouble);
     }
 
-    // ---- what the application wants
+    // ---- application calls
 
-    /** Subscribes to topics by name, in place of what was subscribed before. None leaves the group, until there are some again. */
+    /**
+     * Subscribes to topics by name, replacing the previous subscription. With an empty set, the member leaves the group
+     * until it subscribes again.
+     */
     public void subscribe(Set<String> names) {
         subscribe(Subscription.to(names));
         for (String name : names) {
@@ -140,22 +147,22 @@ public final class GroupMember {
     }
 
     /**
-     * Subscribes to all topics whose whole name matches, in place of what was subscribed before. In the consumer protocol the
-     * coordinator matches, and finds new topics by itself.
+     * Subscribes to every topic whose entire name matches a pattern, replacing the previous subscription. In the
+     * consumer protocol, the coordinator does the matching and discovers new topics.
      *
-     * @param re2jExpression in the syntax of RE2/J
-     * @throws IllegalArgumentException when it is not an expression
+     * @param re2jExpression a regular expression in RE2/J syntax
+     * @throws IllegalArgumentException if the expression is invalid
      */
     public void subscribe(String re2jExpression) {
         try {
             Pattern.compile(re2jExpression);
         } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException("not an expression of RE2/J: " + re2jExpression, e);
+            throw new IllegalArgumentException("invalid RE2/J regular expression: " + re2jExpression, e);
         }
         subscribe(Subscription.matching(re2jExpression));
     }
 
-    /** Whether a topic is subscribed to by its name. Event loop. */
+    /** Returns whether the member subscribes to the topic by name. Must be called on the event loop. */
     public boolean subscribesTo(String topic) {
         return subscription.topics().contains(topic);
     }
@@ -164,7 +171,7 @@ public final class GroupMember {
         Set<String> former = new HashSet<>(subscription.topics());
         subscription = next;
         former.removeAll(next.topics());
-        // Those that this member has partitions of are released with these.
+        // Topics with owned partitions are released when those partitions are revoked.
         former.removeAll(
                 membership.map(Membership::owned).orElse(PartitionSet.EMPTY).topicNames());
         if (!former.isEmpty()) {
@@ -174,14 +181,17 @@ public final class GroupMember {
         wake();
     }
 
-    /** Takes part in the group from now on; a second call does nothing. */
+    /** Starts participating in the group. Further calls have no effect. */
     public void start() {
         started = true;
         alive();
         wake();
     }
 
-    /** The application is alive: called at each poll, at least every {@link GroupConfig#maxPollInterval}. Any thread, cheap. */
+    /**
+     * Reports that the application is alive. Must be called at least every {@link GroupConfig#maxPollInterval},
+     * normally on each poll. Cheap, and safe on any thread.
+     */
     public void alive() {
         aliveNs = System.nanoTime();
         MemberState now = state;
@@ -191,12 +201,12 @@ public final class GroupMember {
     }
 
     /**
-     * Commits offsets (of the next records to read). Commits take effect in the order of the calls; what passes is tried again
-     * until {@link GroupConfig#operationTimeout}, and what waits meanwhile travels together.
+     * Commits the offsets of the next records to read. Commits take effect in the order of the calls. Retriable errors
+     * are retried until {@link GroupConfig#operationTimeout}, and commits that queue up meanwhile are sent together.
      *
-     * <p>Fails with CommitFailedException when a partition is not (or no longer) this member's (not to be tried again), with
-     * TimeoutException (whether it took effect is not known; a retry is safe), or with an authorization or other ApiException of
-     * the broker's.
+     * <p>The future fails with a CommitFailedException if the member does not own a partition (do not retry), with a
+     * TimeoutException if the outcome is unknown (safe to retry), or with an authorization error or another
+     * ApiException from the broker.
      */
     public CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> commit) {
         Optional<RuntimeException> refusal = refusal(commit.keySet());
@@ -205,7 +215,7 @@ public final class GroupMember {
 
     private Optional<RuntimeException> refusal(Set<TopicPartition> partitions) {
         if (left.isDone()) {
-            return Optional.of(new IllegalStateException("the member has left its group " + config.groupId()));
+            return Optional.of(new IllegalStateException("the member has left group " + config.groupId()));
         }
         if (failure.isPresent()) {
             return Optional.of(new CommitFailedException("the membership ended: " + failure.get()));
@@ -221,21 +231,21 @@ public final class GroupMember {
     }
 
     /**
-     * The committed offsets of these partitions, after all commits before; partitions without one are missing. Fails with
-     * TimeoutException or an ApiException of the broker's; a retry is safe.
+     * Fetches the committed offsets after all earlier commits have finished, omitting partitions that have none. The
+     * future fails with a TimeoutException or an ApiException from the broker; it is safe to retry.
      */
     public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions) {
         if (left.isDone()) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("the member has left its group " + config.groupId()));
+                    new IllegalStateException("the member has left group " + config.groupId()));
         }
         return offsets.committed(partitions);
     }
 
     /**
-     * Ends the membership: partitions are revoked first ({@link Listener#onRevoke}), then commits are waited for, then the
-     * group is told. Always completes normally, within {@link GroupConfig#operationTimeout} after the revocation. What is asked
-     * for later fails.
+     * Leaves the group: revokes the partitions ({@link Listener#onRevoke}), waits for commits, and notifies the
+     * coordinator. The future always completes normally, within {@link GroupConfig#operationTimeout} after the
+     * revocation. Later operations fail.
      */
     public CompletableFuture<Void> leave() {
         if (!leaving) {
@@ -251,7 +261,10 @@ public final class GroupMember {
         return left;
     }
 
-    /** Ends at once, without a word to the group, which notices by the session timeout; what is under way fails. */
+    /**
+     * Stops immediately and fails all pending operations. The coordinator is not notified, and removes the member after
+     * the session timeout.
+     */
     public void abandon() {
         leaving = true;
         end();
@@ -266,30 +279,30 @@ public final class GroupMember {
         alarm.cancel();
         coordinator.close();
         left.complete(null);
-        offsets.failAll(new IllegalStateException("the member has left its group " + config.groupId()));
+        offsets.failAll(new IllegalStateException("the member has left group " + config.groupId()));
     }
 
     public MemberState state() {
         return state;
     }
 
-    /** Offsets in the name of this member, as it was then. Any thread. */
+    /** Combines offsets with the identity under which they were consumed. May be called on any thread. */
     public MemberOffsets signed(MemberIdentity as, Map<TopicPartition, OffsetAndMetadata> read) {
         return new MemberOffsets(config.groupId(), as.memberId(), as.epoch(), config.instanceId(), read);
     }
 
-    /** Who this is in the group now. */
+    /** Returns the member's current identity in the group. */
     public MemberIdentity identity() {
         return identity;
     }
 
-    // ---- the duty
+    // ---- duty cycle
 
     private void wake() {
         alarm.now();
     }
 
-    /** One look at everything: what is to be sent, what took too long, when to look again. */
+    /** Runs one pass: expires operations, sends requests, and schedules the next pass. */
     private void poll() {
         if (!made || left.isDone()) {
             return;
@@ -317,7 +330,7 @@ public final class GroupMember {
             if (membership.isEmpty()) {
                 begin(link.versions(), nowNs);
             }
-            // The slow connection first: what the membership gives out is to be sent.
+            // Check the slow connection first, because a request that the membership returns must be sent.
             boolean reachable = !slow() || coordinator.slowLink(nowNs).isPresent();
             if (reachable) {
                 membership.flatMap(member -> member.poll(nowNs)).ifPresent(call -> send(call, link, nowNs));
@@ -346,7 +359,7 @@ public final class GroupMember {
         }
     }
 
-    /** Comes into being as a member, by the protocol that suits what the coordinator speaks. */
+    /** Creates the membership with a protocol that the coordinator supports. */
     private void begin(ApiVersionRanges versions, long nowNs) {
         Membership member;
         try {
@@ -356,7 +369,7 @@ public final class GroupMember {
             return;
         }
         membership = Optional.of(member);
-        log.debug("membership begins group={} protocol={}", config.groupId(), slow() ? "classic" : "consumer");
+        log.debug("membership started group={} protocol={}", config.groupId(), slow() ? "classic" : "consumer");
         member.subscribe(subscription, nowNs);
         subscription.topics().forEach(name -> cluster.routing()
                 .topic(name)
@@ -414,12 +427,12 @@ public final class GroupMember {
         if (!lost.isEmpty()) {
             events.lose(lost);
         }
-        events.fail(fatal); // which is not the end if there is another protocol
+        events.fail(fatal); // may still fall back to the classic protocol
     }
 
-    // ---- what happened
+    // ---- events
 
-    /** Tells what happened, in order, also if the listener makes more happen. */
+    /** Dispatches the membership's events in order, even if the listener causes more. */
     private void tell() {
         membership.ifPresent(member -> {
             untold.addAll(member.takeEvents());
@@ -501,7 +514,7 @@ public final class GroupMember {
                             .filter(member -> protocol.mayFallBack(member, fatal))
                             .isPresent();
             if (again) {
-                log.info("classic protocol instead group={} cause={}", config.groupId(), fatal.toString());
+                log.info("falling back to the classic protocol group={} cause={}", config.groupId(), fatal.toString());
                 protocol.fallBack();
                 membership = Optional.empty();
                 wake();
@@ -546,7 +559,10 @@ public final class GroupMember {
                     }));
         }
 
-        /** The common pool belongs to the application, which may keep it busy for longer than a rebalance may take. */
+        /**
+         * Uses a dedicated thread, because the application may keep the common pool busy for longer than a rebalance
+         * allows.
+         */
         private void onThread(Runnable assignment) {
             Thread thread = new Thread(assignment, "braid-assignment-" + config.groupId());
             thread.setDaemon(true);

@@ -28,10 +28,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends what the {@link CommitQueue} and {@link CommittedQuery queries} of one group decide, and completes what waits for them.
- * Owned by the event loop.
+ * Sends the requests of one group's {@link CommitQueue} and {@link CommittedQuery queries}, and completes their
+ * futures. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class GroupOffsets {
     private static final int COMMIT_VERSIONS = 10;
     private static final int FETCH_VERSIONS = 10;
@@ -83,12 +83,12 @@ final class GroupOffsets {
         return future;
     }
 
-    /** A commit for a partition that the member does not have. */
+    /** Returns the error for committing a partition that the member does not own. */
     CommitFailedException notOwned(TopicPartition partition) {
         return commits.notOwned(partition);
     }
 
-    /** Completes normally when all commits that were given until now are done. */
+    /** Returns a future that completes normally when all commits made so far have finished. */
     CompletableFuture<Void> flushed() {
         CompletableFuture<?>[] open = waiting.values().toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(open).handle((nothing, failure) -> null);
@@ -129,7 +129,7 @@ final class GroupOffsets {
         return asks ? Math.min(nextNs, queriesNotBeforeNs) : nextNs;
     }
 
-    /** Ends what took too long; also when there is no coordinator. */
+    /** Fails operations whose deadline has passed, even if no coordinator is known. */
     void expire(long nowNs) {
         commits.expire(nowNs);
         completeCommits();
@@ -271,7 +271,7 @@ final class GroupOffsets {
 
     // ---- topics
 
-    /** Ids are used if all topics have one that is known. */
+    /** Returns the highest usable version. Versions with topic ids require all ids to be known. */
     private int limit(int highest, Collection<TopicPartition> partitions) {
         boolean known = partitions.stream()
                 .map(TopicPartition::topic)

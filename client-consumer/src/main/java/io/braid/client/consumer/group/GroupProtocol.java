@@ -1,11 +1,11 @@
 package io.braid.client.consumer.group;
 
-/** The two ways in which groups assign partitions. */
+/** The protocol that a consumer group uses to assign partitions. */
 public enum GroupProtocol {
-    /** The consumer protocol where the coordinator offers it, else the classic one. */
+    /** Uses the consumer protocol if the coordinator supports it, and otherwise the classic protocol. */
     AUTO,
-    /** The coordinator assigns (KIP-848); brokers of Braid, and of Apache Kafka from 4.0 on. */
+    /** The coordinator assigns partitions (KIP-848). Supported by Braid and by Apache Kafka 4.0 and later. */
     CONSUMER,
-    /** A member assigns (JoinGroup, SyncGroup); every broker. */
+    /** The group leader assigns partitions (JoinGroup and SyncGroup). Supported by all brokers. */
     CLASSIC
 }

@@ -4,9 +4,9 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a membership has to know of a topic. Immutable.
+ * The topic metadata that a membership needs. Immutable.
  *
- * @param id {@link Uuid#ZERO_UUID} from a broker that knows no ids
+ * @param id {@link Uuid#ZERO_UUID} if the broker does not support topic ids
  */
 record KnownTopic(String name, Uuid id, int partitionCount) {
     KnownTopic {

@@ -4,9 +4,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A request that a membership wants to send to the coordinator. Immutable as long as its message is left alone.
+ * A request from a membership to the coordinator. Immutable, provided that its message is not modified.
  *
- * @param highestVersion that the membership was written for
- * @param extraTimeoutMs for which the coordinator may hold the answer back, on top of the usual time-out
+ * @param highestVersion the highest version that the membership supports
+ * @param extraTimeoutMs how long the coordinator may delay the response, in addition to the request timeout
  */
 record MemberCall(ApiKeys key, int highestVersion, ApiMessage request, long extraTimeoutMs) {}

@@ -7,14 +7,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 
-/** What became of a membership, as a value: the membership decides, its owner tells. */
+/** An event that a membership produces and its owner dispatches. */
 interface MemberEvent {
     void tell(MemberEvents to);
 
     /**
-     * Partitions are to be given up.
+     * Partitions must be revoked.
      *
-     * @param revocation the number to answer with
+     * @param revocation the number to pass back when the revocation is complete
      */
     record Revoke(int revocation, PartitionSet partitions) implements MemberEvent {
         @Override
@@ -66,9 +66,9 @@ interface MemberEvent {
     }
 
     /**
-     * The parts of all members are to be computed.
+     * The assignment of all members must be computed.
      *
-     * @param round the number to answer with
+     * @param round the number to pass back with the result
      */
     record Compute(int round, Supplier<Map<String, byte[]>> parts) implements MemberEvent {
         @Override

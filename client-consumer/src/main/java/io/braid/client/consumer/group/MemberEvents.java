@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 
-/** What may become of a membership: each {@link MemberEvent} calls one of these. */
+/** Handles membership events. Each {@link MemberEvent} calls one of these methods. */
 interface MemberEvents {
-    /** Partitions are to be given up; {@link Membership#onRevoked} says that it is done. */
+    /** Revokes partitions, and calls {@link Membership#onRevoked} when done. */
     void revoke(int revocation, PartitionSet partitions);
 
     void assign(PartitionSet added, PartitionSet whole);
@@ -18,18 +18,18 @@ interface MemberEvents {
 
     void fail(KafkaException fatal);
 
-    /** The broker that was asked is not the coordinator (any more). */
+    /** Called when the broker is not, or no longer, the coordinator. */
     void coordinatorMoved();
 
-    /** These topics are to be looked up; {@link Membership#onTopics} takes what was found. */
+    /** Looks up topics and passes the result to {@link Membership#onTopics}. */
     void wantTopics(Set<String> names, Set<Uuid> ids);
 
-    /** All topics are to be looked up, since some may match the subscription's expression. */
+    /** Looks up all topics, to match them against the subscription's pattern. */
     void wantAllTopics();
 
-    /** A classic group's assignment is to be computed, on some other thread; {@link Membership#onComputed} takes it. */
+    /** Computes a classic group's assignment on another thread and passes it to {@link Membership#onComputed}. */
     void compute(int round, Supplier<Map<String, byte[]>> parts);
 
-    /** The membership ended as {@link Membership#leave} asked for. */
+    /** Called when {@link Membership#leave} has completed. */
     void left();
 }

@@ -3,13 +3,13 @@ package io.braid.client.consumer.group;
 import java.util.Objects;
 
 /**
- * Who a member is at its coordinator. Immutable.
+ * The identity of a member at its coordinator. Immutable.
  *
- * @param memberId "" before the coordinator gave one, and for commits without a membership
- * @param epoch the member epoch (consumer protocol) or generation (classic protocol); -1 outside of the group
+ * @param memberId empty until the coordinator has assigned one, and for commits without membership
+ * @param epoch the member epoch (consumer protocol) or generation (classic protocol), or -1 outside the group
  */
 public record MemberIdentity(String memberId, int epoch) {
-    /** Of one who is in no group. */
+    /** The identity of a consumer that is not in a group. */
     public static final MemberIdentity NONE = new MemberIdentity("", -1);
 
     public MemberIdentity {

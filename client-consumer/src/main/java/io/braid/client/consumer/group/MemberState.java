@@ -1,19 +1,19 @@
 package io.braid.client.consumer.group;
 
-/** What a member is doing, as metrics and tests see it. */
+/** The state of a member, as exposed to metrics and tests. */
 public enum MemberState {
-    /** Not in the group: nothing is subscribed, or it was never started. */
+    /** The member is not in the group, because it has no subscription or has not been started. */
     OUTSIDE,
-    /** On its way into the group, or into its next generation. */
+    /** The member is joining the group or its next generation. */
     JOINING,
-    /** Giving up partitions: the listener's answer is awaited. */
+    /** The member is waiting for the listener to finish revoking partitions. */
     REVOKING,
-    /** A member with the partitions that it was told to have. */
+    /** The member owns the partitions that were assigned to it. */
     STABLE,
-    /** Out of the group since the application gave no sign of life; the next sign brings it back. */
+    /** The member left the group because the application stopped polling, and rejoins on the next poll. */
     STALE,
-    /** On its way out. */
+    /** The member is leaving the group. */
     LEAVING,
-    /** Out of it for good: left, or failed. */
+    /** The member has left permanently or has failed. */
     ENDED
 }

@@ -8,52 +8,62 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The state machine of one member: knows no thread, socket or clock. What it wants to send it gives out in {@link #poll}, what
- * happened in {@link #takeEvents}, to be told after each call. Times are those of one clock, in nanoseconds. Owned by the
- * member's event loop.
+ * The state machine of one member. It uses no thread, socket or clock: {@link #poll} returns the requests to send, and
+ * {@link #takeEvents} returns the events to dispatch after each call. Times are nanoseconds of a single clock. Owned by
+ * the member's event loop.
  */
 interface Membership {
-    /** What is to be read from now on; {@link Subscription#NONE} leaves the group until there is something again. */
+    /**
+     * Replaces the subscription. With {@link Subscription#NONE}, the member leaves the group until it subscribes again.
+     */
     void subscribe(Subscription subscription, long nowNs);
 
-    /** The application gave a sign of life. */
+    /** Reports that the application is alive. */
     void alive(long nowNs);
 
-    /** The next request to send, if there is one now; each is to be answered by {@link #onAnswer} or {@link #onNoAnswer}. */
+    /**
+     * Returns the next request to send, if any. Each must be completed with {@link #onAnswer} or {@link #onNoAnswer}.
+     */
     Optional<MemberCall> poll(long nowNs);
 
-    /** When to poll again at the latest if nothing happens; {@code Long.MAX_VALUE} for never. */
+    /** Returns the latest time at which to poll again, or {@code Long.MAX_VALUE} if there is none. */
     long nextNs(long nowNs);
 
     void onAnswer(MemberCall call, ApiMessage answer, long nowNs);
 
-    /** The connection was lost, or the answer did not come in time: whether the coordinator acted on the call is not known. */
+    /** Handles a lost connection or a timeout. The coordinator may or may not have processed the request. */
     void onNoAnswer(MemberCall call, long nowNs);
 
-    /** A revocation is done: nothing is worked on or committed for its partitions any more. Late ones are ignored. */
+    /**
+     * Completes a revocation, after which its partitions are neither processed nor committed. Obsolete revocations are
+     * ignored.
+     */
     void onRevoked(int revocation, long nowNs);
 
-    /** What was found of topics that were wanted by name or id; topics that are missing do not exist now. */
+    /** Supplies the topics that were requested by name or id. Missing topics do not currently exist. */
     void onTopics(Collection<KnownTopic> topics, long nowNs);
 
-    /** A subscribed topic is in the routing table now; says nothing of others. */
+    /** Supplies one subscribed topic that is now in the routing table. It implies nothing about other topics. */
     void onRoute(KnownTopic topic, long nowNs);
 
-    /** All topics there are, as was wanted. */
+    /** Supplies the requested list of all topics. */
     void onAllTopics(Collection<KnownTopic> topics, long nowNs);
 
-    /** The parts of all members were computed, or could not be: then there are none. Those of an old round are ignored. */
+    /**
+     * Supplies the computed assignment of all members, or empty if the computation failed. Results of earlier rounds
+     * are ignored.
+     */
     void onComputed(int round, Optional<Map<String, byte[]>> parts, long nowNs);
 
-    /** Gives up all partitions and ends the membership for good. */
+    /** Revokes all partitions and ends the membership permanently. */
     void leave(long nowNs);
 
-    /** What happened since the last call, in order. */
+    /** Returns the events since the last call, in order. */
     List<MemberEvent> takeEvents();
 
     MemberState state();
 
-    /** Who commits in this member's name. */
+    /** Returns the identity to use for commits. */
     MemberIdentity identity();
 
     PartitionSet owned();

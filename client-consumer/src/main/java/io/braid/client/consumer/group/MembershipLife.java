@@ -6,16 +6,16 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What memberships of both protocols have in common: when a member comes, stays and goes. The subclass says how. Owned as {@link
- * Membership} says.
+ * The lifecycle that both group protocols share: when a member joins, stays and leaves. Subclasses implement the
+ * protocol. Owned by the member's event loop.
  */
 abstract class MembershipLife implements Membership {
-    /** Where the member is, apart from what it is giving up. */
+    /** The lifecycle phase, independent of any revocation in progress. */
     enum Phase {
         OUTSIDE,
         JOINING,
         MEMBER,
-        /** Partitions are given up before the group is left. */
+        /** The member is revoking its partitions before it leaves. */
         EMPTYING,
         LEAVING,
         STALE,
@@ -39,21 +39,23 @@ abstract class MembershipLife implements Membership {
         this.notBeforeNs = nowNs;
     }
 
-    // ---- what the subclass does
+    // ---- protocol hooks
 
-    /** The member is to join, with nothing that it owns. */
+    /** Called when the member must join without owning any partitions. */
     abstract void onJoin(long nowNs);
 
-    /** The subscription of a member that joins or has joined changed. */
+    /** Called when the subscription of a joining or joined member has changed. */
     abstract void onSubscription(long nowNs);
 
-    /** A revocation that is not part of leaving is done. */
+    /** Called when a revocation has completed, unless it is part of leaving. */
     abstract void onGivenUp(long nowNs);
 
-    /** Whether the coordinator knows this member, or may soon, so that it has to be told of its leaving. */
+    /**
+     * Returns whether the coordinator knows this member, or soon may, and must therefore be notified when it leaves.
+     */
     abstract boolean mustSayGoodbye();
 
-    // ---- what the application wants
+    // ---- application calls
 
     @Override
     public final void subscribe(Subscription next, long nowNs) {
@@ -97,13 +99,13 @@ abstract class MembershipLife implements Membership {
         }
     }
 
-    // ---- coming and going
+    // ---- joining and leaving
 
     final Phase phase() {
         return phase;
     }
 
-    /** Whether it matters that the application gives signs of life: whether the member is in the group, or on its way. */
+    /** Returns whether the member is in the group or joining it, so that the poll interval is enforced. */
     final boolean minded() {
         return phase == Phase.JOINING || phase == Phase.MEMBER;
     }
@@ -124,17 +126,17 @@ abstract class MembershipLife implements Membership {
         phase = Phase.MEMBER;
     }
 
-    /** The member stays, and joins once more with what it owns. */
+    /** Rejoins while keeping the owned partitions. */
     final void rejoin() {
         phase = Phase.JOINING;
     }
 
-    /** Gives everything up, and then leaves. */
+    /** Revokes all partitions and then leaves. */
     private void empty(Phase then, long nowNs) {
         afterLeave = then;
         phase = Phase.EMPTYING;
         if (ownership.revoking()) {
-            return; // the rest follows when that is done
+            return; // continues when the revocation completes
         }
         if (ownership.owned().isEmpty()) {
             beginLeave(nowNs);
@@ -153,7 +155,7 @@ abstract class MembershipLife implements Membership {
         }
     }
 
-    /** The member that was to leave is out. */
+    /** Called when the member has finished leaving. */
     final void onLeft(long nowNs) {
         if (afterLeave == Phase.ENDED) {
             end();
@@ -170,7 +172,10 @@ abstract class MembershipLife implements Membership {
         ownership.add(new MemberEvent.Left());
     }
 
-    /** The coordinator does not count on us any more, and others may have our partitions already: begins anew, or is gone. */
+    /**
+     * Handles removal by the coordinator. Other members may already own the partitions, so the member loses them and
+     * either rejoins or finishes leaving.
+     */
     final void onThrownOut(long nowNs) {
         ownership.lose();
         if (goes()) {
@@ -188,7 +193,7 @@ abstract class MembershipLife implements Membership {
         ownership.add(new MemberEvent.Fail(error.exception("group " + config.groupId() + ": " + text)));
     }
 
-    /** Leaves if the application gave no sign of life for too long; its next one brings it back. */
+    /** Leaves the group if the application has exceeded the poll interval. The member rejoins on the next poll. */
     final void checkAlive(long nowNs) {
         if (minded() && nowNs - staleNs() >= 0) {
             ownership.lose();
@@ -197,12 +202,12 @@ abstract class MembershipLife implements Membership {
         }
     }
 
-    /** When the member becomes stale unless there is a sign of life. */
+    /** Returns the time at which the poll interval expires. */
     final long staleNs() {
         return aliveNs + config.maxPollInterval().toNanos();
     }
 
-    // ---- pauses
+    // ---- backoff
 
     final void pause(long nowNs) {
         notBeforeNs = nowNs + backoff.nextNs();
@@ -213,7 +218,7 @@ abstract class MembershipLife implements Membership {
         notBeforeNs = nowNs;
     }
 
-    /** Nothing is sent before. */
+    /** Returns the time at which the backoff ends. */
     final long notBeforeNs() {
         return notBeforeNs;
     }
@@ -222,7 +227,7 @@ abstract class MembershipLife implements Membership {
         return nowNs - notBeforeNs < 0;
     }
 
-    // ---- revocations, and what is seen
+    // ---- revocation and state
 
     @Override
     public final void onRevoked(int revocation, long nowNs) {

@@ -23,11 +23,12 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * OffsetCommit and OffsetFetch in all versions: topics go by id where the version has ids, else by name; several groups have
- * their place from version 8 of OffsetFetch on. One object belongs to one request and its answer.
+ * Builds and parses OffsetCommit and OffsetFetch messages of all versions. Topics are identified by id if the version
+ * supports it, and otherwise by name. OffsetFetch uses a list of groups from version 8. Each instance serves one
+ * request and its response.
  */
 final class OffsetMessages {
-    /** From here on topics go by id. */
+    /** The first version that identifies topics by id. */
     static final int FIRST_VERSION_WITH_IDS = 10;
 
     private static final int FIRST_FETCH_WITH_GROUPS = 8;
@@ -40,10 +41,10 @@ final class OffsetMessages {
     private final Function<String, Uuid> ids;
     private final Map<Uuid, String> names = new HashMap<>();
 
-    /** What a fetch found of one partition. */
+    /** The fetch result for one partition. */
     record Fetched(Errors error, Optional<OffsetAndMetadata> offset) {}
 
-    /** @param ids of the topics that are asked about; used only in versions that have ids */
+    /** @param ids looks up topic ids; used only in versions that have them */
     OffsetMessages(String groupId, short version, Function<String, Uuid> ids) {
         this.groupId = groupId;
         this.version = version;
@@ -130,7 +131,7 @@ final class OffsetMessages {
         return request.setGroups(List.of(group));
     }
 
-    /** What an answer says of the group as a whole. */
+    /** Returns the group-level error of a response. */
     Errors fetchError(OffsetFetchResponseData answer) {
         if (version < FIRST_FETCH_WITH_GROUPS) {
             return Errors.forCode(answer.errorCode());

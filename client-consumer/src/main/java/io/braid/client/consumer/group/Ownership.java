@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member owns and what it is giving up: each change is an event. At most one revocation is under way. Owned by its
- * membership.
+ * Tracks the partitions that a member owns and is revoking, and emits an event for each change. At most one revocation
+ * is in progress. Owned by its membership.
  */
 final class Ownership {
     private final List<MemberEvent> events = new ArrayList<>();
@@ -33,10 +33,10 @@ final class Ownership {
         return taken;
     }
 
-    /** Begins to give up partitions, of which there must be some. */
+    /** Starts revoking a non-empty set of partitions. */
     void revoke(PartitionSet partitions) {
         if (pending || partitions.isEmpty()) {
-            throw new IllegalStateException("revocation of " + partitions + " while " + revoking + " is given up");
+            throw new IllegalStateException("cannot revoke " + partitions + " while " + revoking + " is being revoked");
         }
         pending = true;
         revoking = partitions;
@@ -44,7 +44,7 @@ final class Ownership {
         add(new MemberEvent.Revoke(revocations, partitions));
     }
 
-    /** Takes note of a revocation's end; false when it is not the one that is waited for. */
+    /** Completes a revocation. Returns false if it is not the current one. */
     boolean revoked(int revocation) {
         if (!pending || revocation != revocations) {
             return false;
@@ -55,13 +55,13 @@ final class Ownership {
         return true;
     }
 
-    /** Takes partitions on top of what is owned; tells even if there are none. */
+    /** Adds partitions, and emits an event even if there are none. */
     void assign(PartitionSet added) {
         owned = owned.union(added);
         add(new MemberEvent.Assign(added, owned));
     }
 
-    /** Everything is gone; a revocation under way has no meaning any more. */
+    /** Loses all partitions and cancels any revocation in progress. */
     void lose() {
         PartitionSet lost = owned;
         pending = false;

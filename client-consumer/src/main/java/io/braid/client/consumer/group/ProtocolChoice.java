@@ -11,8 +11,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Which protocol a member takes: the one that was asked for; where that was left open, the consumer protocol, or the classic one
- * if the coordinator does not speak the other, or refuses it. Owned by the event loop.
+ * Chooses the group protocol. Unless one is configured, it uses the consumer protocol, and falls back to the classic
+ * protocol if the coordinator does not support or rejects it. Owned by the event loop.
  */
 final class ProtocolChoice {
     private final GroupConfig config;
@@ -20,7 +20,7 @@ final class ProtocolChoice {
     private final Duration topicsAge;
     private GroupProtocol wanted;
 
-    /** @param topicsAge how often a classic member looks for topics and partitions that were added */
+    /** @param topicsAge how often a classic member checks for new topics and partitions */
     ProtocolChoice(GroupConfig config, Supplier<Backoff> backoffs, Duration topicsAge) {
         this.config = config;
         this.backoffs = backoffs;
@@ -29,10 +29,10 @@ final class ProtocolChoice {
     }
 
     /**
-     * A membership that has not begun.
+     * Creates a membership that has not yet joined.
      *
-     * @param versions what the coordinator speaks
-     * @throws UnsupportedVersionException when that is not what was asked for
+     * @param versions the versions that the coordinator supports
+     * @throws UnsupportedVersionException if the coordinator does not support the configured protocol
      */
     Membership begin(ApiVersionRanges versions, Subscription subscription, long nowNs) {
         boolean spoken = versions.speaks(ApiKeys.CONSUMER_GROUP_HEARTBEAT.id);
@@ -41,21 +41,23 @@ final class ProtocolChoice {
                         || versions.version(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ServerAssignedMembership.HIGHEST_VERSION)
                                 >= ServerAssignedMembership.FIRST_VERSION_WITH_EXPRESSIONS);
         if (wanted == GroupProtocol.CONSUMER && !suits) {
-            throw new UnsupportedVersionException("the coordinator does not speak the consumer protocol"
-                    + (spoken ? " with regular expressions" : ""));
+            throw new UnsupportedVersionException("the coordinator does not support the consumer protocol" + (spoken ? " with regular expressions" : ""));
         }
         return suits && wanted != GroupProtocol.CLASSIC
                 ? new ServerAssignedMembership(config, Uuid.randomUuid().toString(), backoffs.get(), nowNs)
                 : new ClassicMembership(config, backoffs.get(), topicsAge.toNanos(), nowNs);
     }
 
-    /** Whether the coordinator does not do the consumer protocol, or not for this group, and may do the other one. */
+    /**
+     * Returns whether the coordinator rejected the consumer protocol, in general or for this group, and the classic
+     * protocol may be tried.
+     */
     boolean mayFallBack(Membership failed, KafkaException reason) {
         boolean refused = reason instanceof UnsupportedVersionException || reason instanceof GroupIdNotFoundException;
         return refused && failed instanceof ServerAssignedMembership && wanted == GroupProtocol.AUTO;
     }
 
-    /** The next membership is a classic one. */
+    /** Makes the next membership use the classic protocol. */
     void fallBack() {
         wanted = GroupProtocol.CLASSIC;
     }

@@ -20,10 +20,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A member of the consumer protocol (KIP-848): heartbeats are all that it says. It joins with epoch 0 and takes the
- * coordinator's epoch; a heartbeat's answer may carry a new assignment, from which follows what is given up, then what is
- * added, and then a heartbeat at once that says what it owns. A heartbeat says only what changed since the one before, unless that one
- * was not answered well.
+ * A member of the consumer protocol (KIP-848), which sends only heartbeats. It joins with epoch 0 and adopts the
+ * coordinator's epoch. When a response carries a new assignment, the member revokes partitions, then adds partitions,
+ * and immediately acknowledges the result in a heartbeat. A heartbeat contains only the fields that have changed,
+ * unless the previous one failed.
  */
 final class ServerAssignedMembership extends MembershipLife {
     static final int HIGHEST_VERSION = 1;
@@ -37,12 +37,12 @@ final class ServerAssignedMembership extends MembershipLife {
     private final Map<Uuid, String> names = new HashMap<>();
     private String memberId;
     private int epoch = JOIN_EPOCH;
-    private Optional<PartitionSet> target = Optional.empty(); // empty until the coordinator told one
+    private Optional<PartitionSet> target = Optional.empty(); // empty until the coordinator has sent an assignment
     private Map<Uuid, List<Integer>> unnamed =
-            Map.of(); // what else is assigned, of topics whose names are not known yet
-    private boolean tellAssignment; // even if nothing was added
+            Map.of(); // assigned partitions of topics whose names are not yet known
+    private boolean tellAssignment; // emit the next assignment event even if nothing was added
 
-    // What the coordinator knows of us, as far as is known.
+    // The state last reported to the coordinator.
     private boolean tellAll = true;
     private Subscription told = Subscription.NONE;
     private PartitionSet toldOwned = PartitionSet.EMPTY;
@@ -51,9 +51,9 @@ final class ServerAssignedMembership extends MembershipLife {
     private boolean urgent;
     private long nextHeartbeatNs;
     private long waitsSinceNs;
-    private boolean waits; // for another member with our instance id to be gone
+    private boolean waits; // waiting for another member with the same instance id to leave
 
-    /** @param memberId unique, for the member's whole life */
+    /** @param memberId a unique id that the member keeps for its lifetime */
     ServerAssignedMembership(GroupConfig config, String memberId, Backoff backoff, long nowNs) {
         super(config, backoff, nowNs);
         this.memberId = memberId;
@@ -154,7 +154,7 @@ final class ServerAssignedMembership extends MembershipLife {
         retry(nowNs);
     }
 
-    /** The same again after a pause; whatever the coordinator was told may be lost with it. */
+    /** Retries after a backoff with a full heartbeat, because the coordinator may have missed the last one. */
     private void retry(long nowNs) {
         tellAll = true;
         urgent = true;
@@ -213,9 +213,9 @@ final class ServerAssignedMembership extends MembershipLife {
                 if (error.exception() instanceof RetriableException) {
                     retry(nowNs);
                 } else if (request.memberEpoch() < 0) {
-                    onFenced(nowNs); // whatever it is: there is nothing more to do about it
+                    onFenced(nowNs); // the member is leaving, so no error requires further action
                 } else if (request.memberEpoch() > 0 && error == Errors.GROUP_ID_NOT_FOUND) {
-                    onFenced(nowNs); // everyone was away for so long that the group went
+                    onFenced(nowNs); // the group expired while all its members were away
                 } else {
                     fail(error, message);
                 }
@@ -267,10 +267,10 @@ final class ServerAssignedMembership extends MembershipLife {
 
     @Override
     public void onComputed(int round, Optional<Map<String, byte[]>> parts, long nowNs) {
-        throw new IllegalStateException("the coordinator assigns");
+        throw new IllegalStateException("the coordinator computes the assignment in the consumer protocol");
     }
 
-    /** Adds to the target what is assigned of topics whose names are known. */
+    /** Adds the assigned partitions of topics with known names to the target assignment. */
     private void name(Map<Uuid, List<Integer>> assigned) {
         PartitionSet.Builder known = PartitionSet.builder().addAll(target.orElseThrow());
         Map<Uuid, List<Integer>> unknown = new TreeMap<>();
@@ -286,14 +286,17 @@ final class ServerAssignedMembership extends MembershipLife {
         unnamed = unknown;
     }
 
-    /** Asks for names that are missing: with each heartbeat, since a topic may be newer than what the asked broker knows. */
+    /**
+     * Requests the missing topic names. This repeats with each heartbeat, because the broker may not know a new topic
+     * yet.
+     */
     private void wantNames() {
         if (phase() == Phase.MEMBER && !unnamed.isEmpty()) {
             ownership.add(new MemberEvent.WantTopics(Set.of(), Set.copyOf(unnamed.keySet())));
         }
     }
 
-    /** Goes a step from what is owned to what was assigned: first gives up, then takes. */
+    /** Takes one step toward the target assignment: first revokes, then adds. */
     private void reconcile() {
         if (phase() != Phase.MEMBER || ownership.revoking() || target.isEmpty()) {
             return;

@@ -7,10 +7,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a member wants to read: topics by name, or those that an expression matches. Immutable.
+ * A member's subscription: either topic names or a pattern. Immutable.
  *
- * @param topics in their order, so that what is sent is the same each time
- * @param expression in the syntax of RE2/J; with it there are no names
+ * @param topics sorted, so that requests are deterministic
+ * @param expression a regular expression in RE2/J syntax; if present, {@code topics} is empty
  */
 record Subscription(SortedSet<String> topics, Optional<String> expression) {
     static final Subscription NONE = new Subscription(new TreeSet<>(), Optional.empty());
@@ -18,7 +18,7 @@ record Subscription(SortedSet<String> topics, Optional<String> expression) {
     Subscription {
         topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));
         if (expression.isPresent() && (expression.get().isEmpty() || !topics.isEmpty())) {
-            throw new IllegalArgumentException("either topics or an expression: " + topics + " and " + expression);
+            throw new IllegalArgumentException("a subscription needs either topics or a non-empty pattern: " + topics + " and " + expression);
         }
     }
 

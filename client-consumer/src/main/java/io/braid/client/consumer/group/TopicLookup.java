@@ -21,10 +21,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds names, ids and partition counts: in the routing table for topics in use, and of others by Metadata requests, tried
- * again until they are answered. Owned by the event loop.
+ * Looks up topic names, ids and partition counts. It uses the routing table for topics in use, and Metadata requests,
+ * retried until they succeed, for the others. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what hangs on a future takes its failure
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class TopicLookup {
     private static final int METADATA_VERSIONS = 12;
 
@@ -61,10 +61,10 @@ final class TopicLookup {
     }
 
     /**
-     * Looks up what is wanted, one request at a time.
+     * Performs the pending lookups, one request at a time.
      *
-     * @param some takes what was found of topics that were wanted by name or id
-     * @param everything takes all topics
+     * @param some receives the topics that were requested by name or id
+     * @param everything receives the list of all topics
      */
     void poll(
             BrokerLink link,
@@ -111,12 +111,11 @@ final class TopicLookup {
         complete(link, request, known.values(), some, () -> want(Set.of(), wanted));
     }
 
-    /** A topic of the routing table. */
     static KnownTopic known(TopicRoute route) {
         return new KnownTopic(route.name(), route.id(), route.partitionCount());
     }
 
-    /** Asks for what is not known, if there is something. */
+    /** Requests the topics that are not already known, if there are any. */
     private void complete(
             BrokerLink link,
             MetadataRequestData request,
@@ -135,7 +134,7 @@ final class TopicLookup {
         ask(link, request, true, rest, again);
     }
 
-    /** @param each whether a topic of which the broker cannot tell now makes the whole answer one to ask for again */
+    /** @param each whether a retriable error for any topic causes the entire request to be retried */
     private void ask(
             BrokerLink link,
             MetadataRequestData request,

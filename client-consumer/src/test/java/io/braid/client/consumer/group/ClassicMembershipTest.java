@@ -67,7 +67,7 @@ class ClassicMembershipTest {
     }
 
     private <T> T sends(ApiKeys key, Class<T> type) {
-        call = member.poll(nowNs).orElseThrow(() -> new AssertionError("nothing to send"));
+        call = member.poll(nowNs).orElseThrow(() -> new AssertionError("no request to send"));
         assertThat(call.key()).isEqualTo(key);
         return type.cast(call.request());
     }
@@ -115,7 +115,7 @@ class ClassicMembershipTest {
         return member.takeEvents();
     }
 
-    /** A follower of generation 1 with these partitions. */
+    /** Makes the member a follower in generation 1 with the given partitions. */
     private void settle(int... partitions) {
         member.subscribe(topics("t"), nowNs);
         joins();
@@ -141,7 +141,7 @@ class ClassicMembershipTest {
     // ---- joining
 
     @Test
-    void joinsAgainWithTheIdItIsGiven() {
+    void rejoinsWithTheAssignedMemberId() {
         member.subscribe(topics("t"), nowNs);
         assertThat(joins().memberId()).isEmpty();
         assertThat(refused(Errors.MEMBER_ID_REQUIRED)).isEmpty();
@@ -150,7 +150,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void offersWhatItCanDoInItsOrder() {
+    void offersItsAssignorsInOrderOfPreference() {
         member = member(b -> b.sessionTimeout(Duration.ofSeconds(9)).instanceId("one"));
         member.subscribe(topics("t"), nowNs);
         JoinGroupRequestData request = joins();
@@ -169,7 +169,7 @@ class ClassicMembershipTest {
         assertThat(joined(1, "me", with("me", "t"), with("you", "t")))
                 .containsExactly(new MemberEvent.WantTopics(Set.of("t"), Set.of()));
         assertThat(member.poll(nowNs)).isEmpty();
-        member.onRoute(new KnownTopic("t", Uuid.ZERO_UUID, 3), nowNs); // what came of one topic is not the answer
+        member.onRoute(new KnownTopic("t", Uuid.ZERO_UUID, 3), nowNs); // a single route does not complete the lookup
         assertThat(member.takeEvents()).isEmpty();
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 4)), nowNs);
         MemberEvent.Compute compute = (MemberEvent.Compute) member.takeEvents().get(0);
@@ -187,7 +187,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void theLeaderGivesSignsOfLifeWhileItLooksAndComputes() {
+    void leaderSendsHeartbeatsDuringLookupAndAssignment() {
         member.subscribe(topics("t"), nowNs);
         joins();
         joined(1, "me", with("me", "t"));
@@ -199,7 +199,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void whatIsAddedWhileTheLeaderComputesIsForTheNextRound() {
+    void partitionsAddedDuringAssignmentTriggerAnotherRebalance() {
         member.subscribe(topics("t"), nowNs);
         joins();
         joined(1, "me", with("me", "t"));
@@ -215,7 +215,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void theLeaderLooksAgainWhenATopicThatWasMissingIsThere() {
+    void leaderRepeatsLookupWhenMissingTopicAppears() {
         member.subscribe(topics("t"), nowNs);
         joins();
         joined(1, "me", with("me", "t"));
@@ -231,7 +231,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void theLeaderStartsARoundWhenPartitionsWereAdded() {
+    void leaderStartsRebalanceWhenPartitionsAreAdded() {
         theLeaderAssignsWithWhatIsKnownOfTheTopics();
         assigned(0, 1);
         nowNs += TOPICS_AGE_NS;
@@ -240,14 +240,14 @@ class ClassicMembershipTest {
         member.onAnswer(call, new HeartbeatResponseData(), nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.WantTopics(Set.of("t"), Set.of()));
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 4)), nowNs);
-        assertThat(member.state()).as("nothing new").isEqualTo(MemberState.STABLE);
+        assertThat(member.state()).as("no change").isEqualTo(MemberState.STABLE);
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 5)), nowNs);
 
         assertThat(joinsWith().ownedPartitions()).hasSize(2);
     }
 
     @Test
-    void anExpressionIsMatchedBeforeItJoins() {
+    void patternIsResolvedBeforeJoining() {
         member.subscribe(matching("t.?"), nowNs);
         assertThat(member.poll(nowNs)).isEmpty();
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.WantAllTopics());
@@ -263,7 +263,7 @@ class ClassicMembershipTest {
     // ---- rebalances
 
     @Test
-    void aCooperativeMemberKeepsWhatStays() {
+    void cooperativeMemberKeepsPartitionsThatDoNotMove() {
         settle(0, 1);
         beats();
         assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).as("keeps everything").isEmpty();
@@ -277,18 +277,18 @@ class ClassicMembershipTest {
         member.onRevoked(1, nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(PartitionSet.EMPTY, of(1)));
         assertThat(joinsWith().ownedPartitions())
-                .as("and lets others have the rest")
+                .as("rejoins so that the revoked partitions are reassigned")
                 .hasSize(1);
     }
 
     @Test
-    void anEagerMemberGivesUpEverythingBeforeItJoins() {
+    void eagerMemberRevokesEverythingBeforeJoining() {
         eager();
         settle(0, 1);
         beats();
         assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
         beats();
-        assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).as("goes on beating").isEmpty();
+        assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).as("keeps sending heartbeats").isEmpty();
         member.onRevoked(1, nowNs);
 
         joins();
@@ -298,7 +298,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void aRebalanceDuringSyncIsJoinedAtOnce() {
+    void rebalanceDuringSyncRejoinsImmediately() {
         settle(0);
         beats();
         refused(Errors.REBALANCE_IN_PROGRESS);
@@ -312,7 +312,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void topicsThatAreNotWantedAnyMoreAreGivenUpFirst() {
+    void unsubscribedTopicsAreRevokedFirst() {
         settle(0);
         member.subscribe(topics("u"), nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(1, of(0)));
@@ -327,7 +327,7 @@ class ClassicMembershipTest {
     @EnumSource(
             value = Errors.class,
             names = {"UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION"})
-    void oneWhoIsThrownOutLosesEverythingAndJoinsAnew(Errors error) {
+    void removedMemberLosesEverythingAndRejoins(Errors error) {
         settle(0, 1);
         beats();
         assertThat(refused(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
@@ -351,7 +351,7 @@ class ClassicMembershipTest {
                 "INVALID_SESSION_TIMEOUT",
                 "GROUP_MAX_SIZE_REACHED"
             })
-    void whatDoesNotPassEndsTheMembership(Errors error) {
+    void fatalErrorEndsTheMembership(Errors error) {
         member.subscribe(topics("t"), nowNs);
         joins();
 
@@ -360,11 +360,11 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void aLostCoordinatorIsAskedAgainWithoutLosingAnything() {
+    void lostCoordinatorIsRetriedWithoutLosingPartitions() {
         settle(0);
         beats();
         assertThat(refused(Errors.NOT_COORDINATOR)).containsExactly(new MemberEvent.CoordinatorMoved());
-        assertThat(member.poll(nowNs)).as("after a pause").isEmpty();
+        assertThat(member.poll(nowNs)).as("during the backoff").isEmpty();
         nowNs = member.nextNs(nowNs);
         sends(ApiKeys.HEARTBEAT, HeartbeatRequestData.class);
         member.onNoAnswer(call, nowNs);
@@ -376,7 +376,7 @@ class ClassicMembershipTest {
     // ---- leaving
 
     @Test
-    void leavesAfterEverythingIsGivenUpAndDoesNotWaitForAJoin() {
+    void leavesAfterRevokingEverythingWithoutWaitingForJoin() {
         settle(0);
         beats();
         refused(Errors.REBALANCE_IN_PROGRESS);
@@ -389,7 +389,7 @@ class ClassicMembershipTest {
         LeaveGroupRequestData request = sends(ApiKeys.LEAVE_GROUP, LeaveGroupRequestData.class);
         assertThat(request.members()).extracting(m -> m.memberId()).containsExactly("me");
         member.onAnswer(join, new JoinGroupResponseData().setMemberId("me").setLeader("me"), nowNs);
-        assertThat(member.takeEvents()).as("too late").isEmpty();
+        assertThat(member.takeEvents()).as("a late response is ignored").isEmpty();
         member.onNoAnswer(call, nowNs);
         nowNs = member.nextNs(nowNs);
         sends(ApiKeys.LEAVE_GROUP, LeaveGroupRequestData.class);
@@ -398,7 +398,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void aStaticMemberSaysNoGoodbye() {
+    void staticMemberDoesNotSendLeaveGroup() {
         member = member(
                 b -> b.classicAssignors(ClassicAssignor.COOPERATIVE_STICKY).instanceId("one"));
         settle(0);

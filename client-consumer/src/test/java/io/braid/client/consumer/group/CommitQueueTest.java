@@ -36,13 +36,13 @@ class CommitQueueTest {
     }
 
     @Test
-    void oneRequestAtATimeAndWhatWaitsTravelsTogether() {
+    void sendsOneRequestAtATimeAndMergesWaitingCommits() {
         Commit first = queue.add(at(A, 1), LATER);
         assertThat(queue.next(0)).isEqualTo(at(A, 1));
         Commit second = queue.add(at(A, 2), LATER);
         Commit third = queue.add(Map.of(A, new OffsetAndMetadata(3), B, new OffsetAndMetadata(9)), LATER);
 
-        assertThat(queue.next(0)).as("while one is on its way").isEmpty();
+        assertThat(queue.next(0)).as("while a request is in flight").isEmpty();
         answer(Map.of(A, Errors.NONE));
         assertThat(queue.takeFinished()).containsExactly(first);
         assertThat(queue.next(0))
@@ -53,13 +53,13 @@ class CommitQueueTest {
     }
 
     @Test
-    void whatIsTriedAgainNeverOvertakesWhatCameLater() {
+    void retryNeverOverwritesLaterCommit() {
         Commit first = queue.add(at(A, 1), LATER);
         queue.next(0);
         Commit second = queue.add(at(A, 2), LATER);
         queue.onNoAnswer(0);
 
-        assertThat(queue.next(0)).as("in the pause").isEmpty();
+        assertThat(queue.next(0)).as("during the backoff").isEmpty();
         assertThat(queue.next(queue.nextNs(0))).isEqualTo(at(A, 2));
         answer(Map.of(A, Errors.NONE));
         assertThat(queue.takeFinished()).containsExactlyInAnyOrder(first, second);
@@ -79,7 +79,7 @@ class CommitQueueTest {
                 "STALE_MEMBER_EPOCH",
                 "ILLEGAL_GENERATION"
             })
-    void whatPassesIsTriedAgain(Errors error) {
+    void retriableErrorIsRetried(Errors error) {
         Commit commit = queue.add(at(A, 1), LATER);
         queue.next(0);
         answer(Map.of(A, error));
@@ -92,7 +92,7 @@ class CommitQueueTest {
     @EnumSource(
             value = Errors.class,
             names = {"UNKNOWN_MEMBER_ID", "FENCED_INSTANCE_ID", "FENCED_MEMBER_EPOCH"})
-    void whoIsThrownOutCannotCommit(Errors error) {
+    void removedMemberCannotCommit(Errors error) {
         Commit commit = queue.add(at(A, 1), LATER);
         queue.next(0);
         answer(Map.of(A, error));
@@ -104,7 +104,7 @@ class CommitQueueTest {
     @EnumSource(
             value = Errors.class,
             names = {"ILLEGAL_GENERATION", "STALE_MEMBER_EPOCH", "REBALANCE_IN_PROGRESS"})
-    void aGroupWithMembersIsNotCommittedForFromOutside(Errors error) {
+    void nonMemberCannotCommitToActiveGroup(Errors error) {
         Commit commit = queue.add(at(A, 1), LATER);
         queue.next(0);
         queue.onOutcomes(Map.of(A, error), false, 0);
@@ -113,7 +113,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void onePartitionsFailureFailsTheCommitAndNotOthers() {
+    void partitionErrorFailsOnlyItsOwnCommit() {
         Commit both = queue.add(Map.of(A, new OffsetAndMetadata(1), B, new OffsetAndMetadata(1)), LATER);
         Commit one = queue.add(at(B, 2), LATER);
         queue.next(0);
@@ -125,7 +125,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void partitionsThatWentAwayAreNotSentAgain() {
+    void reassignedPartitionsAreNotRetried() {
         Commit inFlight = queue.add(at(A, 1), LATER);
         queue.next(0);
         Commit waiting = queue.add(at(A, 2), LATER);
@@ -140,7 +140,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void whatTakesTooLongFailsAndIsForgotten() {
+    void expiredCommitFailsAndIsDiscarded() {
         Commit commit = queue.add(at(A, 1), 100);
         queue.next(0);
         queue.onNoAnswer(0);
@@ -153,7 +153,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void veryManyPartitionsGoInSeveralRequests() {
+    void largeCommitIsSplitAcrossRequests() {
         Map<TopicPartition, OffsetAndMetadata> many = new HashMap<>();
         IntStream.range(0, 20_000)
                 .forEach(p ->
@@ -176,7 +176,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void nothingToCommitIsDoneAtOnce() {
+    void emptyCommitCompletesImmediately() {
         assertThat(queue.add(Map.of(), LATER).done()).isTrue();
     }
 }

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members and a model coordinator, on a network that loses requests and answers, with members that come, go, stop for a while and
- * are killed. At no time do two members that count own a partition, and what is committed never goes back.
+ * Simulates members and a coordinator on a network that loses requests and responses, while members join, leave, stall
+ * and are killed. Two current members never own the same partition, and committed offsets never decrease.
  */
 class GroupModelTest {
     private static final long MS = 1_000_000;
@@ -40,7 +40,7 @@ class GroupModelTest {
     private long nowNs;
     private int names;
 
-    /** One member with its commits, and an application that counts up from what is committed. */
+    /** One member and its commits, with an application that counts up from the committed offset. */
     private final class SimMember implements MemberEvents {
         final String id = "m" + names++;
         final ServerAssignedMembership core = new ServerAssignedMembership(
@@ -62,7 +62,7 @@ class GroupModelTest {
             core.subscribe(Subscription.to(Set.of(ModelCoordinator.TOPIC)), nowNs);
         }
 
-        /** One thing that this member may do now. */
+        /** Performs one possible action of this member. */
         void step(boolean lossy) {
             if (nowNs < asleepUntilNs) {
                 return;
@@ -132,7 +132,7 @@ class GroupModelTest {
             });
         }
 
-        /** As {@link GroupMember} does: a revocation is done when the commits before it are. */
+        /** Like {@link GroupMember}, completes a revocation only after the preceding commits. */
         private void giveUp() {
             if (revoking.isPresent() && commits.open().isEmpty()) {
                 int revocation = revoking.get();
@@ -180,7 +180,7 @@ class GroupModelTest {
 
         @Override
         public void coordinatorMoved() {
-            throw new AssertionError("it never moves");
+            throw new AssertionError("the coordinator never moves");
         }
 
         @Override
@@ -205,7 +205,7 @@ class GroupModelTest {
         if (what == 2) {
             one.core.leave(nowNs);
         } else if (what == 3) {
-            members.remove(one); // killed: the coordinator hears nothing of it until its session is over
+            members.remove(one); // killed: the coordinator notices only when the session expires
         } else if (what == 4) {
             one.asleepUntilNs = nowNs + 5000 * MS;
         } else if (what == 5) {
@@ -223,7 +223,7 @@ class GroupModelTest {
             if (coordinator.counts(member.core.identity())) {
                 for (TopicPartition partition : member.core.owned().toTopicPartitions()) {
                     assertThat(owned.add(partition))
-                            .as("%s at two members", partition)
+                            .as("%s is owned by two members", partition)
                             .isTrue();
                 }
             }
@@ -232,7 +232,7 @@ class GroupModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void noPartitionHasTwoOwnersAndNothingCommittedGoesBack(long seed) {
+    void noPartitionHasTwoOwnersAndCommittedOffsetsNeverDecrease(long seed) {
         random = new Random(seed);
         for (int step = 0; step < STEPS; step++) {
             nowNs += random.nextInt(60) * MS;
@@ -245,7 +245,7 @@ class GroupModelTest {
         settle();
     }
 
-    /** Without disturbances everybody has what it shall have, and everything is committed. */
+    /** Runs without faults until every member has its target assignment and everything is committed. */
     private void settle() {
         members.add(new SimMember());
         for (String known : coordinator.members()) {

@@ -16,8 +16,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The coordinator's side of KIP-848 for one topic, as short as its rules: an epoch for each change, a target by turns, a
- * partition is given only when nobody has it, and taken back only when its member says so or is thrown out.
+ * A minimal KIP-848 coordinator for one topic. Each change bumps the epoch, and the target assignment is round-robin. A
+ * partition is assigned only when it has no owner, and is released only when its owner acknowledges the revocation or
+ * is removed.
  */
 final class ModelCoordinator {
     static final Uuid ID = new Uuid(7, 7);
@@ -31,20 +32,20 @@ final class ModelCoordinator {
     private static final class Member {
         int epoch;
         TreeSet<Integer> target = new TreeSet<>();
-        TreeSet<Integer> given = new TreeSet<>(); // what it may have, until it says otherwise
+        TreeSet<Integer> given = new TreeSet<>(); // the partitions that the member may still own
     }
 
     ModelCoordinator(int partitions) {
         this.partitions = partitions;
     }
 
-    /** Whether a member counts with this epoch. */
+    /** Returns whether the member is current at this epoch. */
     boolean counts(MemberIdentity identity) {
         Member member = members.get(identity.memberId());
         return member != null && member.epoch == identity.epoch();
     }
 
-    /** As when its session is over. */
+    /** Expires a member's session. */
     void expire(String memberId) {
         if (members.remove(memberId) != null) {
             retarget();
@@ -86,7 +87,7 @@ final class ModelCoordinator {
         if (request.topicPartitions() != null) {
             TreeSet<Integer> owned = new TreeSet<>();
             request.topicPartitions().forEach(topic -> owned.addAll(topic.partitions()));
-            member.given.retainAll(union(owned, member.target)); // what it does not own and shall not have, it gave up
+            member.given.retainAll(union(owned, member.target)); // partitions that are neither owned nor in the target have been revoked
         }
         boolean gaveUp = member.target.containsAll(member.given);
         if (gaveUp) {
@@ -148,7 +149,7 @@ final class ModelCoordinator {
         return committed.getOrDefault(partition, 0L);
     }
 
-    /** Whether every partition is at the member that shall have it. */
+    /** Returns whether every partition is owned by its target member. */
     boolean settled(Map<String, PartitionSet> owned) {
         return members.entrySet().stream().allMatch(entry -> {
             PartitionSet set = owned.getOrDefault(entry.getKey(), PartitionSet.EMPTY);

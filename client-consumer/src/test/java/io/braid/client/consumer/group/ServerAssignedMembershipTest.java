@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The member's side of KIP-848, rule by rule. */
+/** Tests the member's side of KIP-848. */
 class ServerAssignedMembershipTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Uuid ID = new Uuid(1, 1);
@@ -42,7 +42,7 @@ class ServerAssignedMembershipTest {
     }
 
     private ConsumerGroupHeartbeatRequestData sends() {
-        call = member.poll(nowNs).orElseThrow(() -> new AssertionError("nothing to send"));
+        call = member.poll(nowNs).orElseThrow(() -> new AssertionError("no request to send"));
         return (ConsumerGroupHeartbeatRequestData) call.request();
     }
 
@@ -72,7 +72,7 @@ class ServerAssignedMembershipTest {
         member.onTopics(List.of(new KnownTopic("t", ID, 10)), nowNs);
     }
 
-    /** In the group at epoch 1 with these partitions, which the coordinator knows. */
+    /** Joins at epoch 1 with the given partitions, and acknowledges them. */
     private void joined(Integer... partitions) {
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         know();
@@ -93,7 +93,7 @@ class ServerAssignedMembershipTest {
     // ---- joining
 
     @Test
-    void joinsWithEpochZeroAndEverythingItHasToSay() {
+    void joinsWithEpochZeroAndAllFields() {
         member = member(builder -> builder.rackId("r1")
                 .serverAssignor("range")
                 .maxPollInterval(Duration.ofSeconds(7))
@@ -118,18 +118,18 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void subscribesByExpression() {
+    void subscribesByPattern() {
         member.subscribe(Subscription.matching("t.*"), nowNs);
         assertThat(sends().subscribedTopicRegex()).isEqualTo("t.*");
         told(1);
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         ConsumerGroupHeartbeatRequestData request = sends();
-        assertThat(request.subscribedTopicRegex()).as("taken back").isEmpty();
+        assertThat(request.subscribedTopicRegex()).as("the pattern is cleared").isEmpty();
         assertThat(request.subscribedTopicNames()).containsExactly("t");
     }
 
     @Test
-    void saysOnlyWhatChanged() {
+    void sendsOnlyChangedFields() {
         joined(0, 1);
         assertThat(member.poll(nowNs)).isEmpty();
         assertThat(member.nextNs(nowNs)).isEqualTo(nowNs + INTERVAL_MS * 1_000_000L);
@@ -143,7 +143,7 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void anEmptyFirstAssignmentIsToldToo() {
+    void emptyFirstAssignmentIsReported() {
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         know();
         sends();
@@ -155,7 +155,7 @@ class ServerAssignedMembershipTest {
     // ---- reconciling
 
     @Test
-    void takesPartitionsAndSaysSoAtOnce() {
+    void acknowledgesNewPartitionsImmediately() {
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         know();
         sends();
@@ -168,15 +168,15 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void givesUpBeforeItTakes() {
+    void revokesBeforeAdding() {
         joined(0, 1);
         later(5);
         sends();
         assertThat(told(2, 1, 2)).containsExactly(new MemberEvent.Revoke(1, of(0)));
-        assertThat(member.owned()).as("until it is done").isEqualTo(of(0, 1));
+        assertThat(member.owned()).as("until the revocation completes").isEqualTo(of(0, 1));
         assertThat(member.state()).isEqualTo(MemberState.REVOKING);
         later(5);
-        assertThat(sends().topicPartitions()).as("goes on beating").isNull();
+        assertThat(sends().topicPartitions()).as("keeps sending heartbeats").isNull();
         member.onAnswer(call, answer(2), nowNs);
 
         member.onRevoked(1, nowNs);
@@ -186,25 +186,25 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void aNewerAssignmentCountsOnceTheRevocationIsDone() {
+    void newerAssignmentAppliesAfterRevocationCompletes() {
         joined(0, 1);
         later(5);
         sends();
         told(2, 1);
         later(5);
         sends();
-        assertThat(told(3, 5)).as("while it gives up").isEmpty();
+        assertThat(told(3, 5)).as("during the revocation").isEmpty();
 
         member.onRevoked(1, nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(2, of(1)));
         member.onRevoked(1, nowNs);
-        assertThat(member.takeEvents()).as("an old one").isEmpty();
+        assertThat(member.takeEvents()).as("an obsolete revocation").isEmpty();
         member.onRevoked(2, nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(of(5), of(5)));
     }
 
     @Test
-    void namesAreAskedForAndWhatHasOneIsTaken() {
+    void requestsMissingTopicNamesAndAssignsKnownTopics() {
         member.subscribe(Subscription.matching(".*"), nowNs);
         know();
         sends();
@@ -234,7 +234,7 @@ class ServerAssignedMembershipTest {
     @EnumSource(
             value = Errors.class,
             names = {"FENCED_MEMBER_EPOCH", "UNKNOWN_MEMBER_ID"})
-    void oneWhoIsFencedLosesEverythingAndJoinsAgain(Errors error) {
+    void fencedMemberLosesEverythingAndRejoins(Errors error) {
         joined(0, 1);
         later(5);
         sends();
@@ -248,7 +248,7 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void aRevocationOfOneWhoWasFencedMeansNothing() {
+    void revocationIsIgnoredAfterFencing() {
         joined(0, 1);
         later(5);
         sends();
@@ -268,14 +268,14 @@ class ServerAssignedMembershipTest {
     @EnumSource(
             value = Errors.class,
             names = {"NOT_COORDINATOR", "COORDINATOR_NOT_AVAILABLE", "COORDINATOR_LOAD_IN_PROGRESS"})
-    void whatPassesIsTriedAgainWithEverythingAndNothingIsLost(Errors error) {
+    void retriableErrorSendsFullHeartbeatAndKeepsPartitions(Errors error) {
         joined(0, 1);
         later(5);
         sends();
 
         boolean moved = error != Errors.COORDINATOR_LOAD_IN_PROGRESS;
         assertThat(toldError(error)).isEqualTo(moved ? List.of(new MemberEvent.CoordinatorMoved()) : List.of());
-        assertThat(member.poll(nowNs)).as("after a pause").isEmpty();
+        assertThat(member.poll(nowNs)).as("during the backoff").isEmpty();
         nowNs = member.nextNs(nowNs);
         ConsumerGroupHeartbeatRequestData request = sends();
         assertThat(request.memberEpoch()).isEqualTo(1);
@@ -284,7 +284,7 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void anAnswerThatNeverCameIsAskedForAgainWithEverything() {
+    void missingResponseIsRetriedWithFullHeartbeat() {
         joined(0);
         later(5);
         sends();
@@ -296,7 +296,7 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void aNameThatIsTakenIsWaitedForAndThenGivenUp() {
+    void unreleasedInstanceIdIsRetriedUntilTimeout() {
         member = member(builder -> builder.instanceId("one").instanceWait(Duration.ofSeconds(60)));
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         sends();
@@ -325,7 +325,7 @@ class ServerAssignedMembershipTest {
                 "FENCED_INSTANCE_ID",
                 "UNSUPPORTED_VERSION"
             })
-    void whatDoesNotPassEndsTheMembership(Errors error) {
+    void fatalErrorEndsTheMembership(Errors error) {
         joined(0);
         later(5);
         sends();
@@ -340,11 +340,11 @@ class ServerAssignedMembershipTest {
     // ---- leaving
 
     @Test
-    void leavesAfterEverythingIsGivenUp() {
+    void leavesAfterRevokingEverything() {
         joined(0, 1);
         member.leave(nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
-        assertThat(member.poll(nowNs)).as("not before").isEmpty();
+        assertThat(member.poll(nowNs)).as("not until the revocation completes").isEmpty();
         member.onRevoked(1, nowNs);
 
         assertThat(sends())
@@ -358,7 +358,7 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void aStaticMemberSaysThatItComesBack() {
+    void staticMemberLeavesWithTemporaryLeaveEpoch() {
         member = member(builder -> builder.instanceId("one"));
         joined();
         member.leave(nowNs);
@@ -370,7 +370,7 @@ class ServerAssignedMembershipTest {
     @EnumSource(
             value = Errors.class,
             names = {"UNKNOWN_MEMBER_ID", "FENCED_MEMBER_EPOCH", "GROUP_AUTHORIZATION_FAILED"})
-    void oneWhoLeavesIsGoneWhateverTheAnswer(Errors error) {
+    void leaveCompletesRegardlessOfError(Errors error) {
         joined();
         member.leave(nowNs);
         sends();
@@ -379,7 +379,7 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void withoutASubscriptionItIsOutsideUntilThereIsOneAgain() {
+    void staysOutOfTheGroupWithoutSubscription() {
         joined(0);
         member.subscribe(Subscription.NONE, nowNs);
         member.onRevoked(1, nowNs);
@@ -395,20 +395,20 @@ class ServerAssignedMembershipTest {
     }
 
     @Test
-    void oneWhoseJoinIsUnderWayLeavesBehindIt() {
+    void leaveWaitsForInFlightJoin() {
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         sends();
         member.leave(nowNs);
         assertThat(member.takeEvents()).isEmpty();
-        assertThat(told(1, 0)).as("does not take what it was assigned").isEmpty();
+        assertThat(told(1, 0)).as("ignores the assignment").isEmpty();
 
         assertThat(sends().memberEpoch()).isEqualTo(-1);
     }
 
-    // ---- signs of life
+    // ---- poll interval
 
     @Test
-    void anApplicationThatIsSilentLosesItsPlaceUntilItsNextSignOfLife() {
+    void memberLeavesWhenPollIntervalExpiresAndRejoinsOnNextPoll() {
         joined(0);
         Optional<MemberCall> none = Optional.empty();
         nowNs = member.nextNs(nowNs);
