@@ -46,12 +46,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** What the consumer does on any broker. */
+/** The consumer's behavior on any broker. */
 abstract class ConsumerContract extends ConsumerFixture {
-    // ---- by assignment
+    // ---- manual assignment
 
     @Test
-    void readsWhatWasProducedWithEveryCodec() throws Exception {
+    void readsRecordsWithEveryCodec() throws Exception {
         for (CompressionCodec codec : CompressionCodec.values()) {
             String topic = "codec-" + codec;
             RoundTrips.createTopic(bootstrap(), topic, 3, Map.of());
@@ -71,7 +71,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void handsOverKeysHeadersAndTombstonesAsTheyWereSent() throws Exception {
+    void preservesKeysHeadersAndTombstones() throws Exception {
         createWithoutRetention("headers");
         byte[] bytes = {1, 2, 3};
         try (Producer<String, String> producer = Producer.builder(bootstrap(), Serializer.string(), Serializer.string())
@@ -100,7 +100,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void readsWhatIsWrittenWhileItWaits() throws Exception {
+    void receivesRecordsWrittenDuringPoll() throws Exception {
         RoundTrips.createTopic(bootstrap(), "live", 4, Map.of());
         try (Consumer<String, String> consumer = builder().build()) {
             consumer.assign(partitions("live", 4));
@@ -113,7 +113,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void aPollHasNoMoreThanItIsTold() throws Exception {
+    void pollRespectsMaxPollRecords() throws Exception {
         createAndFill("few", 2, 1000);
         try (Consumer<String, String> consumer = builder().maxPollRecords(7).build()) {
             consumer.assign(partitions("few", 2));
@@ -131,7 +131,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void littleMemoryIsEnoughForMuchData() throws Exception {
+    void readsLargeTopicWithSmallPrefetchBuffer() throws Exception {
         createAndFill("much", 8, 20_000);
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Consumer<String, String> consumer = builder()
@@ -150,7 +150,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void newAssignmentsKeepWhatStays() throws Exception {
+    void reassignmentKeepsPositionsOfRemainingPartitions() throws Exception {
         createAndFill("reassigned", 3, 300);
         try (Consumer<String, String> consumer = builder().build()) {
             consumer.assign(PartitionSet.range("reassigned", Uuid.ZERO_UUID, 0, 2));
@@ -164,9 +164,9 @@ abstract class ConsumerContract extends ConsumerFixture {
         }
     }
 
-    /** Brokers keep a session for what is fetched, and clients a table of the topics in use: both must hear of it. */
+    /** Both the broker's fetch session and the client's routing table must be updated. */
     @Test
-    void whatIsGivenUpAndAssignedAgainIsReadOn() throws Exception {
+    void unassignedPartitionCanBeReadAfterReassignment() throws Exception {
         createAndFill("again", 2, 200);
         createAndFill("between", 1, 10);
         try (Consumer<String, String> consumer = builder().build()) {
@@ -257,14 +257,14 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void resetsAsItIsTold() throws Exception {
+    void appliesTheOffsetResetPolicy() throws Exception {
         createAndFill("reset", 1, 100);
         TopicPartition at = new TopicPartition("reset", 0);
         try (Consumer<String, String> consumer =
                 builder().offsetReset(OffsetReset.latest()).build()) {
             consumer.assign(List.of(at));
             assertThat(consumer.position(at)).isEqualTo(100);
-            consumer.seek(at, 500); // not in the log
+            consumer.seek(at, 500); // out of range
             await(() -> consumer.poll(SOON).isEmpty() && consumer.position(at) == 100, () -> "not reset");
         }
         try (Consumer<String, String> consumer = builder()
@@ -285,7 +285,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void whatADeserializerRefusesCanBePassedOver() throws Exception {
+    void undeserializableRecordCanBeSkipped() throws Exception {
         createAndFill("refused", 1, 20);
         TopicPartition at = new TopicPartition("refused", 0);
         Deserializer<String> picky = (topic, data) -> {
@@ -318,7 +318,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void aPollEndsWhenItIsWokenUp() throws Exception {
+    void wakeupEndsPoll() throws Exception {
         RoundTrips.createTopic(bootstrap(), "silent", 1, Map.of());
         try (Consumer<String, String> consumer = builder().build()) {
             consumer.assign(partitions("silent", 1));
@@ -328,7 +328,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void readCommittedPassesOverNothingWhereThereAreNoTransactions() throws Exception {
+    void readCommittedReturnsAllNonTransactionalRecords() throws Exception {
         createAndFill("committed", 2, 200);
         try (Consumer<String, String> consumer =
                 builder().isolation(IsolationLevel.READ_COMMITTED).build()) {
@@ -340,7 +340,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     // ---- commits and groups
 
     @Test
-    void commitsOfAnAssignedConsumerAreWhereTheNextBegins() throws Exception {
+    void nextConsumerResumesFromManuallyAssignedCommits() throws Exception {
         createAndFill("commits", 2, 100);
         TopicPartition first = new TopicPartition("commits", 0);
         List<Map<TopicPartition, OffsetAndMetadata>> seen = Collections.synchronizedList(new ArrayList<>());
@@ -375,12 +375,12 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void membersShareATopicAndHandItOn() throws Exception {
+    void membersShareATopicAndRebalance() throws Exception {
         membersShareATopicAndHandItOn("shared", GroupProtocol.AUTO);
     }
 
     @Test
-    void membersOfAClassicGroupDoSoToo() throws Exception {
+    void classicMembersShareATopicAndRebalance() throws Exception {
         membersShareATopicAndHandItOn("shared-classic", GroupProtocol.CLASSIC);
     }
 
@@ -438,10 +438,10 @@ abstract class ConsumerContract extends ConsumerFixture {
         assertInOrder(all, 4, 0, 500);
     }
 
-    // ---- the push form
+    // ---- handlers
 
     @Test
-    void handlersGetEachPartitionInOrderAndSeveralAtOnce() throws Exception {
+    void handlersProcessPartitionsInOrderAndInParallel() throws Exception {
         createAndFill("pushed", 8, 8000);
         Map<Integer, List<Long>> offsets = new ConcurrentHashMap<>();
         Map<Integer, Thread> inside = new ConcurrentHashMap<>();
@@ -452,7 +452,7 @@ abstract class ConsumerContract extends ConsumerFixture {
             RecordHandler<String, String> handler = record -> {
                 assertThat(inside.put(record.partition(), Thread.currentThread()))
                         .isNull();
-                if (record.offset() == 0) { // the first of two partitions wait for each other
+                if (record.offset() == 0) { // the first records of two partitions wait for each other
                     together.countDown();
                     together.await(20, TimeUnit.SECONDS);
                 }
@@ -471,7 +471,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void aHandlersFailureIsGivenAgainAndWhatWasHandledIsCommitted() throws Exception {
+    void failedRecordIsRedeliveredAndHandledRecordsAreCommitted() throws Exception {
         createAndFill("failing", 2, 200);
         List<String> values = Collections.synchronizedList(new ArrayList<>());
         AtomicInteger attempts = new AtomicInteger();
@@ -499,7 +499,7 @@ abstract class ConsumerContract extends ConsumerFixture {
     }
 
     @Test
-    void aSlowHandlerHoldsUpItsPartitionOnly() throws Exception {
+    void slowHandlerDelaysOnlyItsOwnPartition() throws Exception {
         createAndFill("slow", 4, 20_000);
         CountDownLatch release = new CountDownLatch(1);
         AtomicInteger others = new AtomicInteger();
@@ -531,10 +531,10 @@ abstract class ConsumerContract extends ConsumerFixture {
         }
     }
 
-    // ---- use
+    // ---- misuse
 
     @Test
-    void mistakesAreToldAtOnce() {
+    void misuseFailsImmediately() {
         Consumer<String, String> consumer = builder().build();
         assertThatThrownBy(() -> consumer.subscribe(List.of("t"))).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(consumer::commit).isInstanceOf(IllegalStateException.class);

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Topics with records that tell their place, and consumers that read them. */
+/** Creates topics whose record values identify their position, and consumers that read them. */
 abstract class ConsumerFixture {
     static final Duration SOON = Duration.ofMillis(100);
     private static final long PATIENCE_NS = 60_000_000_000L;
@@ -43,7 +43,7 @@ abstract class ConsumerFixture {
                 .toList();
     }
 
-    /** Value i goes to partition i mod the number of partitions. */
+    /** Writes value i to partition i modulo the partition count. */
     final void fill(String topic, int partitions, int from, int to, CompressionCodec codec) {
         try (Producer<String, String> producer = Producer.builder(bootstrap(), Serializer.string(), Serializer.string())
                 .compression(codec)
@@ -58,7 +58,10 @@ abstract class ConsumerFixture {
         }
     }
 
-    /** For records with timestamps of long ago: Kafka deletes such when it first looks, 30 s after its start. */
+    /**
+     * Creates a topic for records with old timestamps, which Kafka would otherwise delete in its first retention check,
+     * 30 s after startup.
+     */
     final void createWithoutRetention(String topic) throws Exception {
         RoundTrips.createTopic(bootstrap(), topic, 1, Map.of("retention.ms", "-1"));
     }
@@ -89,7 +92,7 @@ abstract class ConsumerFixture {
         }
     }
 
-    /** Every value from..to of a topic that {@link #fill} filled is there once, in its partition's order. */
+    /** Asserts that every value in the range written by {@link #fill} was read once, in partition order. */
     static void assertInOrder(List<ConsumerRecord<String, String>> read, int partitions, int from, int to) {
         Map<Integer, List<String>> byPartition = new HashMap<>();
         read.forEach(record -> byPartition

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leaders move while consumers of both forms read what is being written: three nodes, one stopped and started. */
+/** Restarts one of three nodes, so that leaders move while a polling consumer and a handler read new records. */
 @Tag("long")
 class ConsumerLeaderChangeTest {
     private static final int PARTITIONS = 12;
@@ -37,7 +37,7 @@ class ConsumerLeaderChangeTest {
     @TempDir
     Path directory;
 
-    /** Values by partition in the order in which they came. */
+    /** The values of each partition, in order of delivery. */
     private final Map<Integer, List<Integer>> polled = new ConcurrentHashMap<>();
 
     private final Map<Integer, List<Integer>> handled = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ class ConsumerLeaderChangeTest {
     private final AtomicBoolean stop = new AtomicBoolean();
 
     @Test
-    void nothingIsLostTwiceOrOutOfOrderAndNobodyHearsOfIt() throws Exception {
+    void leaderChangesCauseNoLossDuplicationReorderingOrErrors() throws Exception {
         try (BraidCluster cluster = BraidCluster.start(directory)) {
             RoundTrips.createTopic(cluster.bootstrap(), "moving", PARTITIONS, Map.of());
             PartitionSet all = PartitionSet.range("moving", Uuid.ZERO_UUID, 0, PARTITIONS);
@@ -71,7 +71,7 @@ class ConsumerLeaderChangeTest {
                 await(() -> polledCount.get() >= sent.get() && handledCount.get() >= sent.get());
                 stop.set(true);
                 reader.join();
-                assertThat(poller.routing().version()).as("by the watch").isPositive();
+                assertThat(poller.routing().version()).as("the version from the metadata watch").isPositive();
             }
             assertThat(failures).isEmpty();
             assertThat(unsent).isEmpty();
@@ -80,8 +80,8 @@ class ConsumerLeaderChangeTest {
                 for (int i = p; i < sent.get(); i += PARTITIONS) {
                     expected.add(i);
                 }
-                assertThat(polled.get(p)).as("polled of partition %d", p).isEqualTo(expected);
-                assertThat(handled.get(p)).as("handled of partition %d", p).isEqualTo(expected);
+                assertThat(polled.get(p)).as("records polled from partition %d", p).isEqualTo(expected);
+                assertThat(handled.get(p)).as("records handled from partition %d", p).isEqualTo(expected);
             }
         }
     }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/guides/clients.md compile, run, and stand there as they stand here. */
+/** Checks that the examples in docs/guides/clients.md compile, run, and match this source. */
 class DocumentedExamplesTest {
     @TempDir
     Path directory;
@@ -56,7 +56,7 @@ class DocumentedExamplesTest {
         // end
     }
 
-    /** Ships an order, unless somebody else has decided on it since it was read. */
+    /** Ships an order, unless another writer has decided on it since it was read. */
     private static String ship(Producer<String, String> producer, long end) throws InterruptedException {
         String outcome;
         // begin
@@ -150,7 +150,7 @@ class DocumentedExamplesTest {
     }
 
     @Test
-    void thePageShowsTheExamples() throws Exception {
+    void documentationMatchesTheExamples() throws Exception {
         Path sources = Path.of("src/test/java/io/braid/clients");
         List<String> lines = new ArrayList<>(Files.readAllLines(sources.resolve("DocumentedExamplesTest.java")));
         lines.addAll(Files.readAllLines(sources.resolve("ExactlyOnceExample.java")));

@@ -14,15 +14,15 @@ import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
-/** Reads orders and writes invoices: one for each order, whatever dies meanwhile. */
-@SuppressWarnings("FutureReturnValueIgnored") // the commit tells of failures
+/** Reads orders and writes exactly one invoice for each, despite failures. */
+@SuppressWarnings("FutureReturnValueIgnored") // commit reports any failed send
 final class ExactlyOnceExample {
     private ExactlyOnceExample() {}
 
     /**
      * Runs until it is killed or fenced.
      *
-     * @param args addresses of the cluster, and the number of this instance
+     * @param args the bootstrap addresses and the number of this instance
      */
     public static void main(String[] args) {
         run(args[0], args[1]);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example that consumes, transforms and produces keeps its promise when it is killed, and when it is fenced. */
+/** The consume-transform-produce example processes each record exactly once, even when it is killed or fenced. */
 @Tag("long")
 class ExactlyOnceExampleTest extends ConsumerFixture {
     private static final int PARTITIONS = 4;
@@ -104,7 +104,7 @@ class ExactlyOnceExampleTest extends ConsumerFixture {
                 () -> "only " + invoices.size() + " of " + count);
     }
 
-    /** What would come twice would have come by then. */
+    /** Waits until all input is committed, by which time any duplicate would have been written. */
     private void awaitAllCommitted() {
         try (Consumer<String, String> group = builder().group("invoicing").build()) {
             await(

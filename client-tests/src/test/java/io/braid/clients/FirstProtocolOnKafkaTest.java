@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions on Apache Kafka 4.3.1 at the level of older releases, which speak the first protocol only. */
+/** Transactions on Apache Kafka 4.3.1 at the feature level of older releases, which support only the first protocol. */
 @Tag("long")
 class FirstProtocolOnKafkaTest extends TransactionContract {
     @TempDir

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups at a node of Braid. */
+/** Consumer groups on a Braid node. */
 class GroupsOnBraidTest extends GroupsTest {
     @TempDir
     static Path directory;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups at Apache Kafka 4.3.1. */
+/** Consumer groups on Apache Kafka 4.3.1. */
 @Tag("long")
 class GroupsOnKafkaTest extends GroupsTest {
     @TempDir

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Groups of our members, and of ours and kafka-clients', at a live broker; subclasses say at which. */
+/**
+ * Tests groups of Braid members, and mixed groups with kafka-clients members, on a live broker that subclasses provide.
+ */
 abstract class GroupsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -62,7 +64,7 @@ abstract class GroupsTest {
         }
     }
 
-    /** Each partition of the topic is at exactly one of these members, and each has some. */
+    /** Returns whether each partition is owned by exactly one of the members, and each member owns at least one. */
     static boolean shared(String topic, int partitions, TestMember... members) {
         List<Integer> all = Arrays.stream(members)
                 .flatMap(member -> member.owned(topic).stream())
@@ -78,30 +80,30 @@ abstract class GroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void membersShareATopicAsTheyComeAndGo(GroupProtocol protocol) throws Exception {
+    void partitionsAreRebalancedAsMembersJoinAndLeave(GroupProtocol protocol) throws Exception {
         String topic = topic("shared", 12);
         String group = "share-" + topic;
         try (TestMember first = member(group, protocol).join(topic)) {
-            await("all at the first", () -> shared(topic, 12, first));
+            await("the first member owns all partitions", () -> shared(topic, 12, first));
             TestMember second = member(group, protocol).join(topic);
-            await("half at each", () -> shared(topic, 12, first, second));
-            assertThat(first.happened()).as("kept what stayed").noneMatch(event -> event.startsWith("lost"));
+            await("each member owns half", () -> shared(topic, 12, first, second));
+            assertThat(first.happened()).as("no partitions were lost").noneMatch(event -> event.startsWith("lost"));
             try (TestMember third = member(group, protocol).join(topic)) {
-                await("a third at each", () -> shared(topic, 12, first, second, third));
+                await("each member owns a third", () -> shared(topic, 12, first, second, third));
                 second.close();
-                await("half at each of those that stay", () -> shared(topic, 12, first, third));
+                await("each remaining member owns half", () -> shared(topic, 12, first, third));
             }
-            await("all at the first again", () -> shared(topic, 12, first));
+            await("the first member owns all partitions again", () -> shared(topic, 12, first));
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void whatWasCommittedIsWhereOthersResume(GroupProtocol protocol) throws Exception {
+    void nextMemberResumesFromCommittedOffsets(GroupProtocol protocol) throws Exception {
         String topic = topic("resumed", 4);
         String group = "resume-" + topic;
         TestMember first = member(group, protocol).join(topic);
-        await("all at the first", () -> shared(topic, 4, first));
+        await("the first member owns all partitions", () -> shared(topic, 4, first));
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         IntStream.range(0, 4)
                 .forEach(p -> offsets.put(
@@ -115,7 +117,7 @@ abstract class GroupsTest {
         first.close();
 
         try (TestMember second = member(group, protocol).join(topic)) {
-            await("all at the second", () -> shared(topic, 4, second));
+            await("the second member owns all partitions", () -> shared(topic, 4, second));
             Map<TopicPartition, OffsetAndMetadata> found =
                     second.committed(second.owned()).get(60, TimeUnit.SECONDS);
             offsets.put(new TopicPartition(topic, 0), new OffsetAndMetadata(199));
@@ -125,18 +127,18 @@ abstract class GroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void whatIsGivenUpIsCommittedBeforeItGoes(GroupProtocol protocol) throws Exception {
+    void revokedPartitionsAreCommittedBeforeReassignment(GroupProtocol protocol) throws Exception {
         String topic = topic("handed", 6);
         String group = "hand-" + topic;
         try (TestMember first = member(group, protocol).join(topic)) {
-            await("all at the first", () -> shared(topic, 6, first));
+            await("the first member owns all partitions", () -> shared(topic, 6, first));
             first.onRevokeDo(revoked -> {
                 Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
                 revoked.toTopicPartitions().forEach(partition -> offsets.put(partition, new OffsetAndMetadata(7)));
                 return first.commit(offsets);
             });
             try (TestMember second = member(group, protocol).join(topic)) {
-                await("half at each", () -> shared(topic, 6, first, second));
+                await("each member owns half", () -> shared(topic, 6, first, second));
                 assertThat(second.committed(second.owned())
                                 .get(60, TimeUnit.SECONDS)
                                 .values())
@@ -152,13 +154,13 @@ abstract class GroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void aStaticMemberFindsItsPartitionsAgain(GroupProtocol protocol) throws Exception {
+    void staticMemberRegainsItsPartitions(GroupProtocol protocol) throws Exception {
         String topic = topic("static", 6);
         String group = "static-" + topic;
         GroupConfig named = config(group, protocol).instanceId("one").build();
         TestMember before = new TestMember(bootstrap(), named).join(topic);
         try (TestMember other = member(group, protocol).join(topic)) {
-            await("half at each", () -> shared(topic, 6, before, other));
+            await("each member owns half", () -> shared(topic, 6, before, other));
             List<Integer> owned = before.owned(topic);
             List<String> heard = List.copyOf(other.happened());
             before.close();
@@ -167,7 +169,7 @@ abstract class GroupsTest {
                 assertThat(other.happened().stream()
                                 .filter(event -> event.length() > 1)
                                 .toList())
-                        .as("the others are left alone")
+                        .as("the other member is unaffected")
                         .isEqualTo(heard.stream()
                                 .filter(event -> event.length() > 1)
                                 .toList());
@@ -177,7 +179,7 @@ abstract class GroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void topicsThatMatchAreRead(GroupProtocol protocol) throws Exception {
+    void patternSubscriptionAssignsMatchingTopics(GroupProtocol protocol) throws Exception {
         String base = "pattern-" + Uuid.randomUuid();
         RoundTrips.createTopic(bootstrap(), base + "-a", 2, Map.of());
         RoundTrips.createTopic(bootstrap(), base + "-b", 3, Map.of());
@@ -186,13 +188,13 @@ abstract class GroupsTest {
             await("both topics", () -> member.owned().size() == 5);
             assertThat(member.owned().topicNames()).containsExactly(base + "-a", base + "-b");
             member.subscribe(base + "-b");
-            await("one by name", () -> member.owned().topicNames().equals(Set.of(base + "-b")));
+            await("only the topic subscribed by name", () -> member.owned().topicNames().equals(Set.of(base + "-b")));
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void oneThatIsSilentLeavesAndComesBack(GroupProtocol protocol) throws Exception {
+    void memberThatStopsPollingLeavesAndRejoins(GroupProtocol protocol) throws Exception {
         String topic = topic("silent", 4);
         GroupConfig config = config("silent-" + topic, protocol)
                 .maxPollInterval(Duration.ofMillis(1500))
@@ -215,20 +217,20 @@ abstract class GroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void aKilledMemberIsReplaced(GroupProtocol protocol) throws Exception {
+    void killedMemberIsReplaced(GroupProtocol protocol) throws Exception {
         String topic = topic("killed", 4);
         String group = "kill-" + topic;
         TestMember victim = member(group, protocol).join(topic);
         try (TestMember other = member(group, protocol).join(topic)) {
-            await("half at each", () -> shared(topic, 4, victim, other));
+            await("each member owns half", () -> shared(topic, 4, victim, other));
             victim.kill();
-            await("all at the other", () -> shared(topic, 4, other));
+            await("the other member owns all partitions", () -> shared(topic, 4, other));
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"CONSUMER", "CLASSIC"})
-    void aStaticMemberTakesThePlaceOfOneThatWasKilled(GroupProtocol protocol) throws Exception {
+    void staticMemberReplacesKilledInstance(GroupProtocol protocol) throws Exception {
         String topic = topic("restarted", 4);
         GroupConfig named =
                 config("restart-" + topic, protocol).instanceId("one").build();
@@ -236,28 +238,28 @@ abstract class GroupsTest {
         await("all", () -> shared(topic, 4, victim));
         victim.kill();
         try (TestMember after = new TestMember(bootstrap(), named).join(topic)) {
-            await("all at the next", () -> shared(topic, 4, after));
+            await("the new instance owns all partitions", () -> shared(topic, 4, after));
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void ourMembersAndKafkasShareATopic(Mixture mixture) throws Exception {
+    void braidAndKafkaMembersShareATopic(Mixture mixture) throws Exception {
         String topic = topic("mixed", 8);
         String group = "mix-" + topic;
         GroupConfig config =
                 config(group, mixture.ours).classicAssignors(mixture.assignor).build();
         try (KafkaMember kafkas = new KafkaMember(bootstrap(), group, mixture, topic)) {
-            await("all at kafka's", () -> kafkas.owned().size() == 8);
+            await("the Kafka member owns all partitions", () -> kafkas.owned().size() == 8);
             try (TestMember ours = new TestMember(bootstrap(), config).join(topic)) {
-                await("half at each", () -> halves(ours.owned(topic), kafkas.owned()));
+                await("each member owns half", () -> halves(ours.owned(topic), kafkas.owned()));
                 ours.commit(offset(topic, ours.owned(topic).get(0), 3)).get(60, TimeUnit.SECONDS);
                 try (KafkaMember another = new KafkaMember(bootstrap(), group, mixture, topic)) {
-                    await("a part at the third", () -> another.owned().size() >= 2);
+                    await("the third member owns some partitions", () -> another.owned().size() >= 2);
                 }
-                await("half at each again", () -> halves(ours.owned(topic), kafkas.owned()));
+                await("each member owns half again", () -> halves(ours.owned(topic), kafkas.owned()));
             }
-            await("all at kafka's again", () -> kafkas.owned().size() == 8);
+            await("the Kafka member owns all partitions again", () -> kafkas.owned().size() == 8);
         }
     }
 
@@ -267,7 +269,7 @@ abstract class GroupsTest {
                 && Stream.concat(ours.stream(), theirs.stream()).distinct().count() == 8;
     }
 
-    /** How our members and kafka-clients' meet in one group. */
+    /** The protocols that the Braid and kafka-clients members of a mixed group use. */
     enum Mixture {
         BY_SERVER(GroupProtocol.CONSUMER, "consumer", ClassicAssignor.RANGE, ""),
         UPGRADING(GroupProtocol.AUTO, "classic", ClassicAssignor.COOPERATIVE_STICKY, "CooperativeStickyAssignor"),
@@ -289,7 +291,7 @@ abstract class GroupsTest {
     }
 
     @Test
-    void offsetsOfAGroupWithoutMembers() throws Exception {
+    void commitsOffsetsForGroupWithoutMembers() throws Exception {
         String topic = topic("alone", 3);
         GroupConfig config = GroupConfig.builder("alone-" + topic).build();
         try (TestMember outside = new TestMember(bootstrap(), config)) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What clients hold that have worked and now have nothing to do. Many of them share the process' event loop; the node is in
- * this JVM, so what it keeps of their connections counts too.
+ * Measures the heap of clients that have been used and are now idle. They share the process-wide event loop. The node
+ * runs in this JVM, so its per-connection state is included.
  */
 @Tag("long")
 class IdleClientsTest {
@@ -33,7 +33,7 @@ class IdleClientsTest {
     private static final int PARTITIONS = 16;
     private static final int RECORDS = 320;
     private static final int VALUE_BYTES = 1_000;
-    /** What is promised is 2 MB; they take some tens of kilobytes, the broker's part included. */
+    /** The documented limit is 2 MB. Actual use is tens of kilobytes, including the broker's part. */
     private static final long LIMIT_BYTES = 512 << 10;
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -44,7 +44,7 @@ class IdleClientsTest {
     private BraidServer server;
     private final List<AutoCloseable> clients = new ArrayList<>();
 
-    /** A client that has worked and is idle. */
+    /** Creates a client, uses it, and leaves it idle. */
     private interface Worked {
         AutoCloseable client() throws Exception;
     }
@@ -92,11 +92,10 @@ class IdleClientsTest {
     }
 
     /**
-     * The median of what each of them adds: what other tests of this JVM left behind is freed at any time, and would show in a
-     * mean.
+     * Returns the median heap per client. Garbage from other tests can be freed at any time and would distort a mean.
      */
     private long heapOfEach(Worked worked) throws Exception {
-        clients.add(worked.client()); // what is loaded or made once is not any one client's
+        clients.add(worked.client()); // excludes one-time initialization
         long[] added = new long[CLIENTS];
         long before = heap();
         for (int i = 0; i < CLIENTS; i++) {
@@ -109,24 +108,24 @@ class IdleClientsTest {
         return added[CLIENTS / 2];
     }
 
-    /** After a full collection. */
+    /** Returns the used heap after a full garbage collection. */
     private static long heap() {
         ManagementFactory.getMemoryMXBean().gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     @Test
-    void anIdleProducerHoldsFarLessThanTwoMegabytesOfHeap() throws Exception {
-        assertThat(heapOfEach(this::producer)).as("bytes of a producer").isLessThan(LIMIT_BYTES);
+    void idleProducerUsesFarLessThanTwoMegabytesOfHeap() throws Exception {
+        assertThat(heapOfEach(this::producer)).as("bytes per producer").isLessThan(LIMIT_BYTES);
     }
 
     @Test
-    void anIdleConsumerHoldsFarLessThanTwoMegabytesOfHeap() throws Exception {
-        assertThat(heapOfEach(this::consumer)).as("bytes of a consumer").isLessThan(LIMIT_BYTES);
+    void idleConsumerUsesFarLessThanTwoMegabytesOfHeap() throws Exception {
+        assertThat(heapOfEach(this::consumer)).as("bytes per consumer").isLessThan(LIMIT_BYTES);
     }
 
     @Test
-    void whatAClientKeepsIsNoticed() throws Exception {
+    void measurementDetectsRetainedMemory() throws Exception {
         long bytes = heapOfEach(() -> {
             byte[] kept = new byte[(int) LIMIT_BYTES];
             return () -> assertThat(kept).isNotEmpty();

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A member of kafka-clients' in a thread of its own, which polls until it is closed. */
+/** A kafka-clients group member that polls on a dedicated thread until it is closed. */
 final class KafkaMember implements AutoCloseable {
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final CompletableFuture<Void> ended;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One Apache Kafka 4.3.1 node in a process of its own, from the jars that src/test/kafka/pom.xml names, or those in the
- * directory that the environment's KAFKA_LIB names.
+ * One Apache Kafka 4.3.1 node in a separate process. It uses the jars listed in src/test/kafka/pom.xml, or those in the
+ * directory named by the environment variable KAFKA_LIB.
  */
 final class KafkaServer implements AutoCloseable {
     private static final long START_NS = TimeUnit.SECONDS.toNanos(120);
@@ -33,8 +33,8 @@ final class KafkaServer implements AutoCloseable {
     }
 
     /**
-     * @param settings lines of server.properties in place of or on top of those of a test; {@code %1$d} stands for the port of
-     *     clients, {@code %2$d} for the controller's
+     * @param settings lines that override or extend the default server.properties; {@code %1$d} is the client port
+     *     and {@code %2$d} the controller port
      */
     static KafkaServer start(Path directory, String... settings) throws Exception {
         Path lib = lib();
@@ -71,7 +71,7 @@ final class KafkaServer implements AutoCloseable {
         return server;
     }
 
-    /** Starts the node, again on the same data after {@link #kill}. */
+    /** Starts the node, reusing its data after {@link #kill}. */
     void run() throws Exception {
         process = java("kafka.Kafka", directory.resolve("server.properties").toString());
         long startNs = System.nanoTime();
@@ -109,8 +109,8 @@ final class KafkaServer implements AutoCloseable {
     }
 
     /**
-     * Fetched by Maven when they are first needed, into this module's target directory. Tests run in several JVMs: one fetches, and the
-     * directory has its name only when all is there.
+     * Downloads the jars with Maven into this module's target directory on first use. Tests run in several JVMs, so one
+     * downloads under a lock and renames the directory when it is complete.
      */
     private static synchronized Path lib() throws Exception {
         String given = System.getenv("KAFKA_LIB");
@@ -120,7 +120,7 @@ final class KafkaServer implements AutoCloseable {
         Path lib = Path.of("target", "kafka-4.3.1").toAbsolutePath();
         try (FileChannel file = FileChannel.open(
                 lib.resolveSibling("kafka.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            file.lock(); // until the channel is closed
+            file.lock(); // held until the channel is closed
             if (!Files.isDirectory(lib)) {
                 Path fetched = lib.resolveSibling("kafka-fetched");
                 fetch(fetched);
@@ -143,19 +143,19 @@ final class KafkaServer implements AutoCloseable {
                 .inheritIO()
                 .start();
         if (!maven.waitFor(300, TimeUnit.SECONDS) || maven.exitValue() != 0) {
-            throw new IOException("the jars of Apache Kafka could not be fetched");
+            throw new IOException("cannot download the Apache Kafka jars");
         }
     }
 
     /**
-     * A free port that the system gives to nobody else for a minute, neither to a server that takes any nor to a connection: one of
-     * its own has just ended (TIME_WAIT). A server that names it gets it.
+     * Returns a free port in the TIME_WAIT state. For a minute, the operating system does not use it as an ephemeral
+     * port, but a server can still bind to it explicitly.
      */
     static int freePort() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket client = new Socket(loopback, server.getLocalPort())) {
-            server.accept().close(); // before the client: the side that ends first is the one that remembers
+            server.accept().close(); // the side that closes first enters TIME_WAIT
             return client.getPort();
         }
     }
@@ -164,7 +164,7 @@ final class KafkaServer implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** As by {@code kill -9}. */
+    /** Kills the node, like {@code kill -9}. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }

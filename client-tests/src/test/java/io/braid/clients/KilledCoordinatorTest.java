@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node that coordinates a producer's transactions is killed while one is open. */
+/** Kills the transaction coordinator while a transaction is open. */
 @Tag("long")
 class KilledCoordinatorTest extends ConsumerFixture {
     private static final int PARTITIONS = 12;
@@ -46,7 +46,7 @@ class KilledCoordinatorTest extends ConsumerFixture {
     }
 
     @Test
-    void theTransactionIsCommittedWholeAllTheSame() throws Exception {
+    void transactionStillCommitsCompletely() throws Exception {
         try (TransactionalProducer<String, String> producer = Producer.builder(
                                 bootstrap(), Serializer.string(), Serializer.string())
                         .buildTransactional(ID);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leaders move while a producer sends: three nodes, one after the other stopped and started. */
+/** Restarts three nodes one at a time, so that leaders move while a producer sends. */
 @Tag("long")
 class LeaderChangeTest {
     private static final int PARTITIONS = 12;
@@ -28,7 +28,7 @@ class LeaderChangeTest {
     Path directory;
 
     @Test
-    void nothingIsLostTwiceOrOutOfOrderAndNobodyHearsOfIt() throws Exception {
+    void leaderChangesCauseNoLossDuplicationReorderingOrErrors() throws Exception {
         try (BraidCluster cluster = BraidCluster.start(directory)) {
             RoundTrips.createTopic(cluster.bootstrap(), "moving", PARTITIONS, Map.of());
             AtomicInteger sent = new AtomicInteger();
@@ -59,7 +59,7 @@ class LeaderChangeTest {
                 stop.set(true);
                 sender.join();
                 producer.flush();
-                assertThat(producer.routing().version()).as("by the watch").isPositive();
+                assertThat(producer.routing().version()).as("the version from the metadata watch").isPositive();
             }
             assertThat(outcomes).allMatch(outcome -> outcome.isDone() && !outcome.isCompletedExceptionally());
             Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read = RoundTrips.readAll(cluster.bootstrap(), "moving");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fails a test class in which a buffer of Netty was dropped without a release. Every buffer is watched (level paranoid); JUnit
- * finds this extension by META-INF/services, so that no class can forget it.
+ * Fails a test class that drops a Netty buffer without releasing it. Every buffer is tracked (level paranoid). JUnit
+ * loads this extension through META-INF/services, so it applies to all classes.
  */
 public final class LeakDetection implements BeforeAllCallback, AfterAllCallback {
     private static final String SENTINEL = "dropped-on-purpose-";
@@ -49,8 +49,9 @@ public final class LeakDetection implements BeforeAllCallback, AfterAllCallback 
     }
 
     /**
-     * What was reported since the last call. Buffers dropped before are found, as those are that this drops itself: a collection
-     * queues all that it finds, in no order, so that the second of them comes after all that was there before the first.
+     * Returns the leaks reported since the last call. It leaks two marker buffers in turn to flush out earlier leaks: a
+     * garbage collection enqueues its references in no particular order, so only the second marker is certain to be
+     * reported after them.
      */
     static synchronized List<String> takeLeaks() {
         awaitSentinel();
@@ -66,13 +67,13 @@ public final class LeakDetection implements BeforeAllCallback, AfterAllCallback 
         drop(mark);
         long deadlineNs = System.nanoTime() + PATIENCE_NS;
         while (REPORTS.stream().noneMatch(report -> report.contains(mark))) {
-            assertThat(System.nanoTime()).as("a leak is found in time").isLessThan(deadlineNs);
+            assertThat(System.nanoTime()).as("the marker leak is detected in time").isLessThan(deadlineNs);
             System.gc();
-            ByteBufAllocator.DEFAULT.heapBuffer(1).release(); // which is when leaks are reported
+            ByteBufAllocator.DEFAULT.heapBuffer(1).release(); // an allocation triggers the leak reports
         }
     }
 
-    /** In a method of its own, so that nothing on the stack holds it. */
+    /** A separate method, so that no stack frame references the buffer. */
     private static void drop(String mark) {
         ByteBuf dropped = ByteBufAllocator.DEFAULT.heapBuffer(1);
         dropped.touch(mark);

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 
 class LeakDetectionTest {
     @Test
-    void everyBufferIsWatchedInAllTestsOfTheModule() {
+    void everyBufferIsTrackedInAllTestsOfTheModule() {
         assertThat(ResourceLeakDetector.getLevel()).isEqualTo(ResourceLeakDetector.Level.PARANOID);
     }
 
     @Test
-    void aBufferThatIsDroppedIsFound() {
+    void droppedBufferIsReported() {
         drop();
 
         assertThat(LeakDetection.takeLeaks())
@@ -30,7 +30,7 @@ class LeakDetectionTest {
     }
 
     @Test
-    void aBufferThatIsReleasedIsNone() {
+    void releasedBufferIsNotReported() {
         ByteBufAllocator.DEFAULT.directBuffer(16).release();
 
         assertThat(LeakDetection.takeLeaks()).isEmpty();

@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Stands between clients and a broker, and loses answers to Produce requests together with their connections. */
+/** A proxy that drops Produce responses by closing their connections. */
 final class LosingProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final AtomicInteger toLose = new AtomicInteger();
@@ -26,7 +26,7 @@ final class LosingProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** @param port where the broker listens on this machine */
+    /** @param port the broker's local port */
     void leadTo(int port) {
         broker = port;
     }
@@ -35,7 +35,7 @@ final class LosingProxy implements AutoCloseable {
         toLose.set(answers);
     }
 
-    /** Answers that are still to be lost. */
+    /** Returns the number of responses that remain to be dropped. */
     int left() {
         return toLose.get();
     }
@@ -70,7 +70,7 @@ final class LosingProxy implements AutoCloseable {
         void at(byte[] frame) throws IOException;
     }
 
-    /** Until one side ends, or the look at a frame does. */
+    /** Forwards frames until either side closes or the inspection of a frame ends the connection. */
     private static void pass(Socket from, Socket to, Look look) {
         try (from;
                 to) {
@@ -85,7 +85,7 @@ final class LosingProxy implements AutoCloseable {
                 out.write(whole);
             }
         } catch (IOException e) {
-            // the connection is over, for both
+            // the connection is closed for both sides
         }
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients with more topics than a metadata watch can name. */
+/** Tests clients with more topics than fit in a metadata watch. */
 class ManyTopicsTest {
     private static final int BEYOND = 2_000;
     private static final List<String> NAMES = IntStream.range(0, WatchApi.MAX_TOPICS + BEYOND)
@@ -84,7 +84,7 @@ class ManyTopicsTest {
         return (group.isEmpty() ? builder : builder.group(group)).build();
     }
 
-    /** On the client's own thread a send never waits: it fails when its topic is not known. */
+    /** Sends on the client's event loop, where a send fails instead of blocking if its topic is unknown. */
     private static void sendToAll(Producer<String, String> producer) throws Exception {
         List<CompletableFuture<?>> sent = new ArrayList<>();
         producer.prepare(NAMES)
@@ -94,7 +94,7 @@ class ManyTopicsTest {
     }
 
     @Test
-    void topicsThatAreLearntTogetherTakeRecordsAtOnceAndAreReadAndForgottenTogether() throws Exception {
+    void preparedTopicsAcceptRecordsImmediatelyAndAreReleasedTogether() throws Exception {
         try (Producer<String, String> producer = producer()) {
             sendToAll(producer);
             assertThat(producer.routing().topicCount()).isEqualTo(NAMES.size());
@@ -114,11 +114,11 @@ class ManyTopicsTest {
     }
 
     /**
-     * What goes with a producer is what it took, as the node and earlier tests keep theirs in the same heap. The least of several counts:
-     * others' garbage may go at the same moment.
+     * Measures the memory freed by closing a producer, because the node and earlier tests share the heap. Takes the
+     * minimum of several runs, because other garbage may be freed at the same time.
      */
     @Test
-    void aKnownTopicTakesLittleMemory() throws Exception {
+    void knownTopicUsesLittleMemory() throws Exception {
         long least = Long.MAX_VALUE;
         for (int attempt = 0; attempt < 3; attempt++) {
             Producer<String, String> producer = producer();
@@ -131,9 +131,9 @@ class ManyTopicsTest {
         assertThat(least).as("bytes for %s topics", NAMES.size()).isLessThan(NAMES.size() * BYTES_OF_A_TOPIC);
     }
 
-    /** No watch tells of it, so the refusal of a record has to lead to the new topic. */
+    /** The watch does not cover the topic, so a rejected record must trigger the refresh. */
     @Test
-    void aTopicBeyondTheWatchThatIsMadeAnewIsFound() throws Exception {
+    void recreatedUnwatchedTopicIsFound() throws Exception {
         String last = NAMES.get(NAMES.size() - 1);
         try (Producer<String, String> producer = producer()) {
             producer.prepare(NAMES).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -150,7 +150,7 @@ class ManyTopicsTest {
     }
 
     @Test
-    void topicsThatAGroupTakesAwayLeaveTheRoutingTable() throws Exception {
+    void revokedTopicsLeaveTheRoutingTable() throws Exception {
         create(IntStream.range(0, 8).mapToObj(i -> "shared-" + i).toList());
         try (Consumer<String, String> one = consumer("sharing");
                 Consumer<String, String> other = consumer("sharing")) {
@@ -177,7 +177,7 @@ class ManyTopicsTest {
         }
     }
 
-    /** After a full collection. */
+    /** Returns the used heap after a full garbage collection. */
     private static long heap() {
         ManagementFactory.getMemoryMXBean().gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

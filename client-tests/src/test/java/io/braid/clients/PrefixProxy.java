@@ -24,7 +24,7 @@ final class PrefixProxy implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
 
-    /** @param node host and port */
+    /** @param node the host and port of the node */
     PrefixProxy(String node) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(PREFIX, exchange -> forward(exchange, node));

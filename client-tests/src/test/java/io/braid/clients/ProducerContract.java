@@ -19,7 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the producer does on any broker. */
+/** The producer's behavior on any broker. */
 abstract class ProducerContract {
     abstract String bootstrap();
 
@@ -28,7 +28,7 @@ abstract class ProducerContract {
     }
 
     @Test
-    void sendsAndTellsWhereItIs() throws Exception {
+    void sendReturnsPartitionAndOffset() throws Exception {
         RoundTrips.createTopic(bootstrap(), "first", 3, Map.of());
         try (Producer<String, String> producer = builder().build()) {
             RecordMetadata at = producer.send(new ProducerRecord<>("first", 1, "key", "value"))
@@ -46,7 +46,7 @@ abstract class ProducerContract {
 
     @Test
     @Timeout(180)
-    void writesWithFewerAcknowledgements() throws Exception {
+    void sendsWithAcksLeaderAndNone() throws Exception {
         RoundTrips.createTopic(bootstrap(), "fewer-acks", 2, Map.of());
         try (Producer<String, String> leader = builder().acks(Acks.LEADER).build();
                 Producer<String, String> none = builder().acks(Acks.NONE).build()) {
@@ -65,7 +65,7 @@ abstract class ProducerContract {
             assertThat(written.offset()).isEqualTo(RecordMetadata.UNKNOWN_OFFSET);
         }
         Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read = RoundTrips.readAll(bootstrap(), "fewer-acks");
-        while (read.getOrDefault(1, List.of()).size() < 101) { // nobody said when they would be there
+        while (read.getOrDefault(1, List.of()).size() < 101) { // with acks=0, the records may still be in flight
             read = RoundTrips.readAll(bootstrap(), "fewer-acks");
         }
         for (int partition = 0; partition < 2; partition++) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The producer on Apache Kafka 4.3.1, where there is no watch. */
+/** The producer on Apache Kafka 4.3.1, which has no metadata watch. */
 @Tag("long")
 class ProducerOnKafkaTest extends ProducerContract {
     @TempDir
@@ -70,7 +70,7 @@ class ProducerOnKafkaTest extends ProducerContract {
     }
 
     @Test
-    void createsATopicThatItSendsTo() throws Exception {
+    void createsMissingTopicOnSend() throws Exception {
         try (Producer<String, String> producer = builder().build()) {
             assertThat(producer.send(new ProducerRecord<>("made-by-sending", "k", "v"))
                             .get(60, TimeUnit.SECONDS)
@@ -80,7 +80,7 @@ class ProducerOnKafkaTest extends ProducerContract {
     }
 
     @Test
-    void nothingIsLostOrTwiceWhenTheNodeIsKilled() throws Exception {
+    void nothingIsLostOrDuplicatedWhenTheNodeIsKilled() throws Exception {
         RoundTrips.createTopic(bootstrap(), "killed", 3, Map.of());
         List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
         try (Producer<String, String> producer = builder()

@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** What Kafka's own clients make and read, to compare with. */
+/** Creates topics and reads records with Kafka's clients, as a reference. */
 final class RoundTrips {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -32,7 +32,7 @@ final class RoundTrips {
         }
     }
 
-    /** All records of a topic, by partition in the order of their offsets. */
+    /** Returns all records of a topic by partition, in offset order. */
     static Map<Integer, List<ConsumerRecord<byte[], byte[]>>> readAll(String bootstrap, String topic) {
         Properties p = new Properties();
         p.put("bootstrap.servers", bootstrap);

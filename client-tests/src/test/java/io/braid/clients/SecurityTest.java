@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients over TLS that log in by SASL/PLAIN, at Apache Kafka 4.3.1. */
+/** Tests clients that use TLS and SASL/PLAIN against Apache Kafka 4.3.1. */
 @Tag("long")
 class SecurityTest {
     private static final String PASSWORD = "password";
@@ -78,7 +78,7 @@ class SecurityTest {
         server.close();
     }
 
-    /** A key and its certificate, made by the JDK's keytool. */
+    /** Generates a key and its certificate with the JDK's keytool. */
     private static Path keyStore(String name, String extension) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(
@@ -115,7 +115,10 @@ class SecurityTest {
         return (X509Certificate) keys.getCertificate("k");
     }
 
-    /** The certificate for the broker itself, which checks that its settings would trust each other. */
+    /**
+     * Exports the certificate for the broker's own trust store, because the broker validates its TLS settings against
+     * each other.
+     */
     private static Path pem(Path store) throws Exception {
         String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'})
                 .encodeToString(certificate(store).getEncoded());
@@ -175,7 +178,7 @@ class SecurityTest {
     }
 
     @Test
-    void aWrongPasswordIsToldAtOnce() {
+    void wrongPasswordFailsImmediately() {
         SaslLogin wrong = SaslLogin.plain("alice", "wrong");
         try (Producer<String, String> producer =
                 producer(c -> c.tls(trusting, true).sasl(wrong)).build()) {
@@ -184,7 +187,7 @@ class SecurityTest {
     }
 
     @Test
-    void whoSpeaksNoTlsOrDoesNotLogInIsToldSoAtOnce() {
+    void clientWithoutTlsOrSaslFailsImmediately() {
         try (Producer<String, String> plain = producer(c -> c.sasl(ALICE)).build();
                 Producer<String, String> stranger =
                         producer(c -> c.tls(trusting, true)).build()) {
@@ -198,7 +201,7 @@ class SecurityTest {
     }
 
     @Test
-    void aServerThatIsNotTrustedIsNotSpokenTo() throws Exception {
+    void untrustedServerIsRejected() throws Exception {
         SslContext other = contextThatTrusts(keyStore("other", "san=ip:127.0.0.1"));
         try (Producer<String, String> producer =
                 producer(c -> c.tls(other, true).sasl(ALICE)).build()) {
@@ -207,7 +210,7 @@ class SecurityTest {
     }
 
     @Test
-    void aServerOfAnotherNameIsSpokenToOnlyWithoutCheckingNames() throws Exception {
+    void hostnameMismatchIsAcceptedOnlyWithoutVerification() throws Exception {
         try (Producer<String, String> producer =
                 producer(c -> c.tls(trusting, true).sasl(ALICE)).build()) {
             producer.send(new ProducerRecord<>("named", "k", "v")).get(60, TimeUnit.SECONDS);

@@ -19,8 +19,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** A member of a group without a consumer around it: its listener takes notes and gives up what it is asked to. */
-@SuppressWarnings("FutureReturnValueIgnored") // a future within a future, which is unwrapped
+/** A group member without a consumer. Its listener records events and completes revocations. */
+@SuppressWarnings("FutureReturnValueIgnored") // the nested future is unwrapped
 final class TestMember implements GroupMember.Listener, AutoCloseable {
     private final ClusterClient cluster;
     private final GroupMember member;
@@ -87,7 +87,7 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
         return owned;
     }
 
-    /** The numbers of a topic's partitions that are owned. */
+    /** Returns the owned partition numbers of a topic. */
     List<Integer> owned(String topic) {
         return owned.toTopicPartitions().stream()
                 .filter(partition -> partition.topic().equals(topic))
@@ -103,7 +103,7 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
         return member.identity();
     }
 
-    /** What the listener heard, in order: {@code +}, {@code -} or {@code lost}, and the partitions. */
+    /** Returns the listener's events in order: {@code +}, {@code -} or {@code lost}, followed by the partitions. */
     List<String> happened() {
         return happened;
     }
@@ -119,7 +119,7 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
                 .join();
     }
 
-    /** Gone without a word, as a killed process. */
+    /** Stops without leaving the group, like a killed process. */
     void kill() {
         tell(GroupMember::abandon);
         cluster.close();

@@ -25,11 +25,11 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.Test;
 
-/** What transactions do on any broker, in either protocol. */
+/** The behavior of transactions on any broker, in either protocol. */
 abstract class TransactionContract extends ConsumerFixture {
     private static final int PARTITIONS = 6;
 
-    /** Whether each transaction has its own epoch (KIP-890). */
+    /** Returns whether each transaction has its own epoch (KIP-890). */
     boolean secondProtocol() {
         return true;
     }
@@ -52,7 +52,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void whatIsCommittedIsReadAndWhatIsAbortedIsNot() throws Exception {
+    void committedRecordsAreVisibleAndAbortedOnesAreNot() throws Exception {
         RoundTrips.createTopic(bootstrap(), "ends", PARTITIONS, Map.of());
         try (TransactionalProducer<String, String> producer = producer().buildTransactional("ends");
                 Consumer<String, String> consumer = committedOf("ends", PARTITIONS)) {
@@ -71,7 +71,7 @@ abstract class TransactionContract extends ConsumerFixture {
                     () -> consumer.poll(SOON).isEmpty()
                             && partitions("ends", PARTITIONS).stream()
                                     .allMatch(p -> consumer.lag(p).equals(OptionalLong.of(0))),
-                    () -> "a lag although all is read: " + consumer.lag(new TopicPartition("ends", 0)));
+                    () -> "lag is not zero after reading everything: " + consumer.lag(new TopicPartition("ends", 0)));
         }
     }
 
@@ -96,7 +96,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void anEmptyTransactionEndsEitherWay() {
+    void emptyTransactionCanBeCommittedOrAborted() {
         try (TransactionalProducer<String, String> producer = producer().buildTransactional("empty")) {
             producer.begin();
             producer.commit();
@@ -108,7 +108,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void aRecordThatFailsHasTheTransactionFailAndTheNextOneGoesOn() throws Exception {
+    void failedRecordFailsItsTransactionButNotTheNext() throws Exception {
         RoundTrips.createTopic(bootstrap(), "failing", PARTITIONS, Map.of("max.message.bytes", "1000"));
         try (TransactionalProducer<String, String> producer = producer().buildTransactional("failing");
                 Consumer<String, String> consumer = committedOf("failing", PARTITIONS)) {
@@ -134,7 +134,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void whoeverHadTheIdIsFenced() throws Exception {
+    void previousOwnerOfTheIdIsFenced() throws Exception {
         RoundTrips.createTopic(bootstrap(), "fenced", PARTITIONS, Map.of());
         try (TransactionalProducer<String, String> old = producer().buildTransactional("fenced");
                 Consumer<String, String> consumer = committedOf("fenced", PARTITIONS)) {
@@ -154,7 +154,7 @@ abstract class TransactionContract extends ConsumerFixture {
         }
     }
 
-    /** Commits; a transaction that cannot be is aborted, which tells a producer that was fenced. */
+    /** Commits, and aborts if that fails, which is how a producer learns that it was fenced. */
     private static void endHowever(TransactionalProducer<String, String> producer) {
         try {
             producer.commit();
@@ -164,7 +164,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void aTransactionThatIsOpenForTooLongIsAbortedByTheCluster() throws Exception {
+    void clusterAbortsTimedOutTransaction() throws Exception {
         RoundTrips.createTopic(bootstrap(), "late", PARTITIONS, Map.of());
         try (TransactionalProducer<String, String> producer =
                         producer().transactionTimeout(Duration.ofSeconds(1)).buildTransactional("late");
@@ -220,7 +220,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void offsetsOfAMemberThatTheGroupDoesNotKnowAnyMoreAreRefused() throws Exception {
+    void offsetsOfFormerMemberAreRejected() throws Exception {
         createAndFill("moved", 1, 5);
         try (TransactionalProducer<String, String> producer = producer().buildTransactional("zombie")) {
             Consumer<String, String> consumer =
@@ -268,7 +268,7 @@ abstract class TransactionContract extends ConsumerFixture {
     }
 
     @Test
-    void outsideOfATransactionNothingIsSent() {
+    void sendOutsideTransactionFails() {
         try (TransactionalProducer<String, String> producer = producer().buildTransactional("outside")) {
             assertThat(IntStream.range(0, 3)
                             .mapToObj(i -> producer.send(new ProducerRecord<>("outside", "key", "value"))))

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions on Apache Kafka 4.3.1, which speaks the second protocol. */
+/** Transactions on Apache Kafka 4.3.1, which supports the second protocol. */
 @Tag("long")
 class TransactionsOnKafkaTest extends TransactionContract {
     static final String[] SETTINGS = {

@@ -6,9 +6,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One request type that is spoken: its key, the versions offered, and how its messages are made. Immutable.
+ * One supported request type: its key, its versions, and factories for its messages. Immutable.
  *
- * <p>Kafka's keys take their header versions from the generated classes; vendor keys always use the flexible headers
+ * <p>Kafka's keys take their header versions from the generated classes. Vendor keys always use the flexible headers
  * (request header 2, response header 1).
  */
 public final class Api {
@@ -68,7 +68,7 @@ public final class Api {
         return key;
     }
 
-    /** Name for logs and metrics, such as {@code PRODUCE}. */
+    /** Returns the name for logs and metrics, such as {@code PRODUCE}. */
     public String name() {
         return name;
     }
@@ -86,29 +86,32 @@ public final class Api {
     }
 
     /**
-     * Whether an answer leaves as soon as it is there, before those to earlier requests of the connection. Such requests are not counted
-     * among those that a connection may have in flight: who offers them has to bound them.
+     * Returns whether a response is sent as soon as it is ready, possibly before responses to earlier requests. Such
+     * requests do not count toward a connection's in-flight limit, so their handler must bound them.
      */
     public boolean answeredInAnyOrder() {
         return answeredInAnyOrder;
     }
 
-    /** An empty request to read a frame into. */
+    /** Creates an empty request to decode into. */
     public ApiMessage newRequest() {
         return request.get();
     }
 
-    /** An empty response to read a frame into. */
+    /** Creates an empty response to decode into. */
     public ApiMessage newResponse() {
         return response.get();
     }
 
-    /** 1: key, version, correlation id, client id; 2: the same and tagged fields. */
+    /**
+     * Returns the request header version. Version 1 has key, version, correlation id and client id; version 2 adds
+     * tagged fields.
+     */
     public short requestHeaderVersion(short version) {
         return type == null ? 2 : type.requestHeaderVersion(version);
     }
 
-    /** 0: correlation id; 1: the same and tagged fields. */
+    /** Returns the response header version. Version 0 has the correlation id; version 1 adds tagged fields. */
     public short responseHeaderVersion(short version) {
         return type == null ? 1 : type.responseHeaderVersion(version);
     }

@@ -14,17 +14,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The request types that one listener speaks, and in which versions. Immutable.
+ * The request types and versions that one listener supports. Immutable.
  *
- * <p>A server builds it from the handlers that exist; what is not in it is refused and not listed in ApiVersions.
+ * <p>A server builds its catalog from its handlers. Other requests are rejected and are not listed in ApiVersions.
  */
 public final class ApiCatalog {
-    /** Keys from here on are Braid's own; Kafka's clients ignore them. */
+    /** The first of Braid's own API keys, which Kafka's clients ignore. */
     public static final short FIRST_VENDOR_KEY = 10_000;
 
     private final SortedMap<Short, Api> apis;
-    private final Optional<Api>[] kafkaKeys; // by key, so that the hot path neither boxes nor allocates
-    private final ApiVersionCollection versions = new ApiVersionCollection(); // of every answer
+    private final Optional<Api>[] kafkaKeys; // indexed by key, so that the hot path neither boxes nor allocates
+    private final ApiVersionCollection versions = new ApiVersionCollection(); // shared by all responses
 
     @SuppressWarnings({"unchecked", "rawtypes"})
     private ApiCatalog(SortedMap<Short, Api> apis) {
@@ -49,7 +49,7 @@ public final class ApiCatalog {
         return new Builder();
     }
 
-    /** The request type with this key, if it is spoken. */
+    /** Returns the request type with this key, if it is supported. */
     public Optional<Api> api(short key) {
         if (key >= 0 && key < kafkaKeys.length) {
             return kafkaKeys[key];
@@ -57,40 +57,51 @@ public final class ApiCatalog {
         return key < FIRST_VENDOR_KEY ? Optional.empty() : Optional.ofNullable(apis.get(key));
     }
 
-    /** Whether requests of this key and version are answered (Produce 0-2 with an error only). */
+    /**
+     * Returns whether this key and version are supported. Produce 0-2 counts as supported, but always returns an error.
+     */
     public boolean supports(short apiKey, short version) {
         Optional<Api> api = api(apiKey);
         return api.isPresent() && api.get().supports(version);
     }
 
-    /** Name of a key for metrics and logs; {@code UNKNOWN} for a key that is not spoken, so that names stay few. */
+    /**
+     * Returns the name of a key for metrics and logs. Unsupported keys are all {@code UNKNOWN}, which bounds the number
+     * of names.
+     */
     public String name(short key) {
         Optional<Api> api = api(key);
         return api.isPresent() ? api.get().name() : "UNKNOWN";
     }
 
-    /** All request types in order of their keys. */
+    /** Returns all request types, sorted by key. */
     public Collection<Api> apis() {
         return Collections.unmodifiableCollection(apis.values());
     }
 
-    /** A new ApiVersions answer without error; features and throttle time are the caller's, the list of keys is everybody's and stays as it is. */
+    /**
+     * Creates a successful ApiVersions response. The caller sets the features and throttle time. The list of keys is
+     * shared and must not be modified.
+     */
     public ApiVersionsResponseData apiVersionsResponse() {
         return new ApiVersionsResponseData().setApiKeys(versions);
     }
 
-    /** The answer to an ApiVersions request of an unknown version: error 35 with the key list, to be sent as v0. */
+    /**
+     * Creates the response to an unsupported version of ApiVersions: error 35 and the list of keys, to be sent as
+     * version 0.
+     */
     public ApiVersionsResponseData unsupportedApiVersionsResponse() {
         return apiVersionsResponse().setErrorCode(Errors.UNSUPPORTED_VERSION.code());
     }
 
-    /** Collects request types; not thread-safe. */
+    /** Builds a catalog. Not thread-safe. */
     public static final class Builder {
         private final TreeMap<Short, Api> apis = new TreeMap<>();
 
         private Builder() {}
 
-        /** Adds a Kafka request type in all stable versions of the message classes (Produce: 0 up, see KAFKA-18659). */
+        /** Adds all stable versions of a Kafka request type. Produce starts at version 0; see KAFKA-18659. */
         public Builder kafka(ApiKeys key) {
             short min = key == ApiKeys.PRODUCE ? 0 : key.oldestVersion();
             return kafka(key, min, key.latestVersion(false));
@@ -100,12 +111,12 @@ public final class ApiCatalog {
         public Builder kafka(ApiKeys key, short min, short max) {
             short oldest = key == ApiKeys.PRODUCE ? 0 : key.oldestVersion();
             if (min < oldest || max > key.latestVersion(true)) {
-                throw new IllegalArgumentException(key + " has no classes for all of " + min + ".." + max);
+                throw new IllegalArgumentException("the message classes of " + key + " do not cover versions " + min + ".." + max);
             }
             return add(Api.kafka(key, min, max));
         }
 
-        /** Adds a request type of Braid's own, see {@link #FIRST_VENDOR_KEY}. */
+        /** Adds a Braid request type; see {@link #FIRST_VENDOR_KEY}. */
         public Builder vendor(
                 short key,
                 short min,
@@ -116,7 +127,7 @@ public final class ApiCatalog {
             return add(Api.vendor(key, min, max, request, response, name, false));
         }
 
-        /** The same for one whose answers need not wait for those to earlier requests, see {@link Api#answeredInAnyOrder}. */
+        /** Adds a Braid request type whose responses may be sent out of order; see {@link Api#answeredInAnyOrder}. */
         public Builder vendorInAnyOrder(
                 short key,
                 short min,

@@ -9,39 +9,40 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * A batch that is appended only if its partition still ends at an offset: a tagged field of 8 bytes, big-endian, behind those of the partition in a
- * Produce request, and the same in the answer with where the partition ends instead. The error is then {@link #REFUSED}.
+ * Encodes the condition that a batch is appended only if its partition ends at a given offset. The offset is an 8-byte
+ * big-endian tagged field of the partition in a Produce request. On a conflict, the response has the error
+ * {@link #REFUSED} and the actual end offset in the same field.
  *
- * <p>A broker that does not know the field appends in any case, so it may be sent only where {@code metadata.version} is 8 or above, and in versions with
- * tagged fields (9 on). Stateless.
+ * <p>A broker that does not know the field appends unconditionally, so it may be sent only if {@code metadata.version}
+ * is at least 8, and only in versions with tagged fields (9 and later). Stateless.
  */
 public final class AppendCondition {
-    /** Far above what Kafka's own fields use. */
+    /** Far above the tags that Kafka uses. */
     public static final int TAG = 10_010;
 
     public static final short FIRST_VERSION = 9;
 
-    /** The partition ends elsewhere. Nothing was appended, and what says so is committed. */
+    /** The partition ends at another offset. Nothing was appended, and the conflicting records are committed. */
     public static final Errors REFUSED = Errors.INVALID_UPDATE_VERSION;
 
     private AppendCondition() {}
 
-    /** Asks for the batch to be appended only at the offset. */
+    /** Makes the batch conditional on the given end offset. */
     public static void add(PartitionProduceData batch, long end) {
         batch.unknownTaggedFields().add(field(end));
     }
 
-    /** Where the producer wants the batch; empty when anywhere. */
+    /** Returns the required end offset, or empty if the batch is unconditional. */
     public static OptionalLong of(PartitionProduceData batch) {
         return value(batch.unknownTaggedFields());
     }
 
-    /** Says where the partition ends. */
+    /** Adds the partition's actual end offset to a response. */
     public static void tellEnd(PartitionProduceResponse answer, long end) {
         answer.unknownTaggedFields().add(field(end));
     }
 
-    /** Where the partition ends; empty unless the answer is {@link #REFUSED}. */
+    /** Returns the partition's actual end offset, or empty unless the error is {@link #REFUSED}. */
     public static OptionalLong endIn(PartitionProduceResponse answer) {
         return value(answer.unknownTaggedFields());
     }
@@ -52,7 +53,7 @@ public final class AppendCondition {
     }
 
     private static OptionalLong value(List<RawTaggedField> fields) {
-        for (int i = 0; i < fields.size(); i++) { // without an iterator, since every batch is asked
+        for (int i = 0; i < fields.size(); i++) { // avoids allocating an iterator for every batch
             RawTaggedField field = fields.get(i);
             if (field.tag() == TAG && field.size() == Long.BYTES) {
                 return OptionalLong.of(ByteBuffer.wrap(field.data()).getLong());

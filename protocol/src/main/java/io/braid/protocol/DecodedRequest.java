@@ -4,12 +4,12 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A request as it came out of its frame.
+ * A request decoded from a frame.
  *
- * @param version of the answer; for a request in an ApiVersions version that is not spoken it is 0
- * @param clientId empty when the client sent none
- * @param viewsFrame whether the body refers to the frame's memory
- * @param refusal the answer, where the request is refused as a whole and no handler should see it
+ * @param version the version of the response; 0 for an unsupported version of ApiVersions
+ * @param clientId empty if the client sent none
+ * @param viewsFrame whether the body references the frame's memory
+ * @param refusal the error response if the entire request is rejected without reaching a handler
  */
 public record DecodedRequest(
         Api api,

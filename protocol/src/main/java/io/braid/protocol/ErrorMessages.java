@@ -7,8 +7,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Shortens the error messages of a response. A message that quotes a long string from the request can exceed the protocol's limit for strings,
- * which would prevent the whole response from being encoded. This class uses reflection, so call it only after encoding has failed. Stateless.
+ * Shortens the error messages of a response. A message that quotes a long string from the request can exceed the
+ * protocol's limit for strings, which would prevent the entire response from being encoded. This class uses reflection,
+ * so call it only after encoding has failed. Stateless.
  */
 public final class ErrorMessages {
     /** A string of this length always fits, because a character takes at most three bytes. */

@@ -10,15 +10,15 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Reads a message out of a frame. Records and zero-copy bytes become views of the frame, everything else is copied.
+ * Reads a message from a frame. Records and zero-copy bytes become views of the frame; everything else is copied.
  *
- * <p>Lengths that lie end in a RuntimeException before anything is allocated for them. What is not records may take
- * {@code maxPlainBytes} at most: decoded it is many times larger. Unknown tagged fields are skipped, but for
- * {@link AppendCondition}. Owned by
- * one thread; the views live as long as the frame.
+ * <p>An invalid length causes a RuntimeException before any memory is allocated for it. Data other than records is
+ * limited to {@code maxPlainBytes}, because it is many times larger once decoded. Unknown tagged fields are skipped,
+ * except for {@link AppendCondition} and {@link ViewQuery}. Owned by one thread; the views are valid as long as the
+ * frame.
  */
 public class FrameReadable implements Readable {
-    private ByteBuffer buffer; // its limit moves with the views, see readByteBuffer
+    private ByteBuffer buffer; // its limit is extended for each view; see readByteBuffer
     private int end;
     private final boolean copyBytes;
     private boolean viewed;
@@ -26,14 +26,14 @@ public class FrameReadable implements Readable {
     /**
      * Reads from the buffer's position to its limit.
      *
-     * @param copyBytes whether records and zero-copy bytes are copied to the heap too
+     * @param copyBytes whether to also copy records and zero-copy bytes to the heap
      */
     public FrameReadable(ByteBuffer buffer, int maxPlainBytes, boolean copyBytes) {
         this.copyBytes = copyBytes;
         reset(buffer, maxPlainBytes);
     }
 
-    /** Starts to read another frame. */
+    /** Starts reading another frame. */
     final void reset(ByteBuffer frame, int maxPlainBytes) {
         buffer = frame;
         end = frame.limit();
@@ -41,7 +41,7 @@ public class FrameReadable implements Readable {
         frame.limit((int) Math.min(end, (long) frame.position() + maxPlainBytes));
     }
 
-    /** Whether the message read holds views of the frame. */
+    /** Returns whether the decoded message holds views of the frame. */
     public boolean viewed() {
         return viewed;
     }

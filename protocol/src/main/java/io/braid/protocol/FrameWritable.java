@@ -11,9 +11,9 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Writes a message as pieces: one buffer with everything but records, cut where records go between.
+ * Writes a message as a list of pieces. All fields go into one buffer, which is split wherever records are inserted.
  *
- * <p>Small records are copied into the buffer, since a piece of its own costs more than the copy. Owned by one thread.
+ * <p>Small records are copied into the buffer, because a separate piece costs more than the copy. Owned by one thread.
  */
 final class FrameWritable implements Writable {
     /** Records and zero-copy bytes up to this size are copied. */
@@ -21,16 +21,17 @@ final class FrameWritable implements Writable {
 
     private final ByteBuf head;
     private final ByteBuffer out;
-    private final int origin; // position in `out` of the head's first byte
+    private final int origin; // position of the head's first byte in out
     private final List<Object> pieces;
-    private int cutFrom; // position in `out` behind the last cut
+    private int cutFrom; // position in out after the last split
     private long detachedBytes;
 
     /**
-     * Begins a frame.
+     * Starts a frame.
      *
-     * @param head an empty buffer with room for what {@link Sizes#sizeExcludingZeroCopy} said
-     * @param pieces empty; gets ByteBufs, FileRanges and WhenSents, each with one reference for the taker
+     * @param head an empty buffer with a capacity of {@link Sizes#sizeExcludingZeroCopy}
+     * @param pieces an empty list that receives ByteBufs, FileRanges and WhenSents, each with one reference for the
+     *     caller
      */
     FrameWritable(ByteBuf head, List<Object> pieces) {
         this.head = head;
@@ -40,7 +41,7 @@ final class FrameWritable implements Writable {
         this.cutFrom = origin;
     }
 
-    /** Counts sizes in the way in which {@link FrameWritable} copies. */
+    /** Computes sizes with the same copy threshold as {@link FrameWritable}. */
     static final class Sizes extends MessageSizeAccumulator {
         @Override
         public void addZeroCopyBytes(int size) {
@@ -52,7 +53,10 @@ final class FrameWritable implements Writable {
         }
     }
 
-    /** Ends the last piece; the reference to the head goes to the pieces. Returns the size of all pieces in bytes. */
+    /**
+     * Completes the last piece and transfers the reference to the head to the pieces. Returns their total size in
+     * bytes.
+     */
     long finish() {
         long written = detachedBytes + (out.position() - origin);
         if (pieces.isEmpty()) {
@@ -77,7 +81,7 @@ final class FrameWritable implements Writable {
     public void writeRecords(BaseRecords records) {
         if (records instanceof FetchedRecords fetched) {
             if (fetched.sizeInBytes() > 0 && !fetched.takeOver()) {
-                throw new IllegalStateException("records were sent or released before");
+                throw new IllegalStateException("the records were already sent or released");
             }
             List<FetchedRecords.Part> parts = fetched.parts();
             boolean copy = fetched.sizeInBytes() <= MAX_COPIED_BYTES;

@@ -2,7 +2,7 @@ package io.braid.protocol;
 
 import org.apache.kafka.common.message.FetchRequestData;
 
-/** Receives the estimated heap of a request while it is decoded, before that memory is allocated. */
+/** Receives the estimated heap usage of a request during decoding, before that memory is allocated. */
 @FunctionalInterface
 public interface HeapMeter {
     HeapMeter NONE = bytes -> {};
@@ -36,7 +36,7 @@ public interface HeapMeter {
     /** Charges memory that is about to be allocated. Throws {@link ExhaustedException} to stop decoding. */
     void charge(long bytes);
 
-    /** There is no room for the decoded request. */
+    /** Signals that the budget has no room for the decoded request. */
     final class ExhaustedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

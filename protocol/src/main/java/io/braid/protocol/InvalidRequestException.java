@@ -1,10 +1,10 @@
 package io.braid.protocol;
 
-/** A frame that cannot be answered, only refused by closing its connection. The message is the reason for the log. */
+/** Signals a frame that cannot get a response, so its connection must be closed. The message is the reason to log. */
 public final class InvalidRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 
     public InvalidRequestException(String message) {
-        super(message, null, false, false); // without a stack trace: what clients send must not cost us one
+        super(message, null, false, false); // no stack trace, so that invalid input is cheap to reject
     }
 }

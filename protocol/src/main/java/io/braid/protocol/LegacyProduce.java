@@ -18,10 +18,11 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * Produce versions 0 to 2, which carry the record formats 0 and 1: listed because librdkafka drops compression where they
- * are missing (KAFKA-18659), read, and refused with UNSUPPORTED_VERSION for each partition.
+ * Handles Produce versions 0 to 2, which carry record formats 0 and 1. They are advertised because librdkafka disables
+ * compression without them (KAFKA-18659). Such a request is decoded, and each partition is rejected with
+ * UNSUPPORTED_VERSION.
  *
- * <p>The generated classes begin at version 3, which differs by the transactional id in front and in the response.
+ * <p>The generated classes start at version 3, which adds a leading transactional id and has a different response.
  */
 final class LegacyProduce {
     static final short FIRST_DECODABLE_VERSION = 3;
@@ -46,7 +47,7 @@ final class LegacyProduce {
         return new DecodedRequest(api, version, correlationId, clientId, body, false, Optional.of(new Response(body)));
     }
 
-    /** Puts a null transactional id, the one difference between the requests, in front of what is read. */
+    /** Prepends a null transactional id, which is the only difference from a version 3 request. */
     private static final class AsVersion3 extends MeteredReadable {
         private boolean begun;
 
@@ -62,7 +63,10 @@ final class LegacyProduce {
         }
     }
 
-    /** Version 0: topics with (partition, error, base offset); 1 adds the throttle time, 2 the append time. */
+    /**
+     * Version 0 has topics with (partition, error, base offset). Version 1 adds the throttle time, and version 2 the
+     * append time.
+     */
     private static final class Response implements ApiMessage {
         private final ProduceRequestData request;
 
@@ -122,7 +126,7 @@ final class LegacyProduce {
 
         @Override
         public void read(Readable readable, short version) {
-            throw new UnsupportedOperationException("responses of Produce " + version + " are only written");
+            throw new UnsupportedOperationException("responses of Produce version " + version + " cannot be read");
         }
 
         @Override

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns messages into frames, piece by piece, without copying larger records. Reused from frame to frame; owned by one
+ * Encodes messages as frames that consist of pieces, without copying large records. Reused for each frame; owned by one
  * event loop.
  */
 public final class MessageEncoder {
@@ -24,13 +24,13 @@ public final class MessageEncoder {
 
     private final List<Object> pieces = new ArrayList<>(1);
     private long sizeBytes;
-    private ByteBuf head; // of the frame being written, until it is finished
+    private ByteBuf head; // the buffer of the frame being written, or null
 
     /**
-     * Encodes a response, with its length in front; the frame is then in {@link #pieces}. Takes over the records that
-     * the response holds, also when it throws.
+     * Encodes a length-prefixed response into {@link #pieces}. Takes ownership of the response's records, even if it
+     * throws.
      *
-     * @throws RuntimeException when the message cannot be written in this version: an error of who made it
+     * @throws RuntimeException if the message cannot be encoded in this version, which is a bug in the caller
      */
     public void encodeResponse(
             ByteBufAllocator allocator, Api api, short version, int correlationId, ApiMessage response) {
@@ -38,7 +38,7 @@ public final class MessageEncoder {
     }
 
     /**
-     * Encodes a response as above, if there is room for it.
+     * Encodes a response like the other overload, if there is room for it.
      *
      * @param room receives the size of the buffer before it is allocated
      * @return false if there is no room; the caller then still owns the response
@@ -71,7 +71,7 @@ public final class MessageEncoder {
         }
     }
 
-    /** Encodes a request in the same way. */
+    /** Encodes a length-prefixed request into {@link #pieces}, and takes ownership of its records. */
     public void encodeRequest(
             ByteBufAllocator allocator,
             Api api,
@@ -102,19 +102,19 @@ public final class MessageEncoder {
     }
 
     /**
-     * The pieces of the last frame in order: ByteBufs, {@link FetchedRecords.FileRange}s and {@link
-     * FetchedRecords.WhenSent}s. Whoever takes them owns one reference of each, and clears the list.
+     * Returns the pieces of the last frame in order: ByteBufs, {@link FetchedRecords.FileRange}s and
+     * {@link FetchedRecords.WhenSent}s. The caller owns one reference to each, and must clear the list.
      */
     public List<Object> pieces() {
         return pieces;
     }
 
-    /** Size of the last frame with its length field. */
+    /** Returns the size of the last frame, including its length field. */
     public long sizeBytes() {
         return sizeBytes;
     }
 
-    /** Releases the records of a message that will not be sent, also of one that cannot be written. */
+    /** Releases the records of a message that will not be sent, even if it cannot be encoded. */
     public static void discard(ApiMessage message, short version) {
         if (message instanceof MetadataResponseData) { // has no records, and may have millions of partitions
             return;
@@ -128,7 +128,7 @@ public final class MessageEncoder {
             message.addSize(new FrameWritable.Sizes(), cache, version);
             message.write(new DiscardingWritable(), cache, version);
         } catch (RuntimeException e) {
-            log.warn("message without a form in this version dropped key={} version={}", message.apiKey(), version, e);
+            log.warn("dropped a message that cannot be encoded key={} version={}", message.apiKey(), version, e);
         }
     }
 
@@ -141,7 +141,7 @@ public final class MessageEncoder {
     /** Sets {@link #sizeBytes}, and returns the size of the part that is copied into a buffer. */
     private int measure(int headerBytes, ApiMessage message, ObjectSerializationCache cache, short version) {
         if (!pieces.isEmpty()) {
-            throw new IllegalStateException("the pieces of the frame before were not taken");
+            throw new IllegalStateException("the pieces of the previous frame were not consumed");
         }
         FrameWritable.Sizes sizes = new FrameWritable.Sizes();
         try {

@@ -7,22 +7,22 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The metadata version of the broker that answers, as a tagged field behind the fields of a response: 8 bytes, big-endian.
- * Clients that do not know the tag skip it, as the protocol's rules for tagged fields say (KIP-482). Stateless.
+ * Encodes the responding broker's metadata version as an 8-byte big-endian tagged field of a response. Clients that do
+ * not know the tag skip it (KIP-482). Stateless.
  */
 public final class MetadataVersionTag {
-    /** Far above what Kafka's own fields use. */
+    /** Far above the tags that Kafka uses. */
     public static final int TAG = 10_000;
 
     private MetadataVersionTag() {}
 
-    /** Adds the field to a response that is sent in a version with tagged fields: in another it could not be written. */
+    /** Adds the field to a response. The response version must support tagged fields, or encoding fails. */
     public static void add(ApiMessage response, long metadataVersion) {
         byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(metadataVersion).array();
         response.unknownTaggedFields().add(new RawTaggedField(TAG, value));
     }
 
-    /** What the sender said; empty for a server that does not say it. */
+    /** Returns the broker's metadata version, or empty if the response does not have it. */
     public static OptionalLong of(ApiMessage response) {
         List<RawTaggedField> fields = response.unknownTaggedFields();
         for (RawTaggedField field : fields) {

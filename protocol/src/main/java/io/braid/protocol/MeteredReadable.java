@@ -3,10 +3,11 @@ package io.braid.protocol;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the requests of one connection and reports their estimated heap to a meter. Reused from frame to frame; owned by one thread.
+ * Reads the requests of one connection and reports their estimated heap usage to a meter. Reused for each frame; owned
+ * by one thread.
  *
- * <p>Kafka's generated classes read the length of an array, compare it with {@link #remaining}, and allocate the array at that length. They
- * call {@link #remaining} for nothing else, so that call is where an array is charged.
+ * <p>Kafka's generated classes read the length of an array, compare it with {@link #remaining}, and allocate the array
+ * at that length. They call {@link #remaining} for nothing else, so that call is where an array is charged.
  */
 class MeteredReadable extends FrameReadable implements HeapMeter {
     private final HeapMeter meter;
@@ -18,7 +19,7 @@ class MeteredReadable extends FrameReadable implements HeapMeter {
         this.meter = meter;
     }
 
-    /** Starts to read from the frame's position to its limit. */
+    /** Starts reading from the frame's position to its limit. */
     final MeteredReadable start(ByteBuffer frame, int maxPlainBytes, int bytesPerElement) {
         reset(frame, maxPlainBytes);
         elementBytes = bytesPerElement;

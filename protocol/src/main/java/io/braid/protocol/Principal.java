@@ -2,7 +2,7 @@ package io.braid.protocol;
 
 import java.util.Objects;
 
-/** Who sent a request, as authorizers and quotas see it: {@code User:ANONYMOUS} on a plaintext listener. */
+/** The identity of a client for authorization and quotas. It is {@code User:ANONYMOUS} on a plaintext listener. */
 public record Principal(String type, String name) {
     public static final Principal ANONYMOUS = new Principal("User", "ANONYMOUS");
 

@@ -9,14 +9,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Turns the frames of one connection into requests. Owned by the connection's event loop.
+ * Decodes the frames of one connection into requests. Owned by the connection's event loop.
  *
- * <p>A request that is not spoken ends in an {@link InvalidRequestException}, with two exceptions that Kafka's clients
- * depend on: an unknown version of ApiVersions is answered in version 0 with error 35 and the list of keys (KIP-511),
- * and Produce 0-2, which must be listed (KAFKA-18659), gets an error for each partition.
+ * <p>An unsupported request causes an {@link InvalidRequestException}, with two exceptions that Kafka's clients depend
+ * on. An unknown version of ApiVersions gets a version 0 response with error 35 and the list of keys (KIP-511). Produce
+ * 0-2, which must be advertised (KAFKA-18659), gets an error for each partition.
  */
 public final class RequestDecoder {
-    private static final int FIXED_HEADER_BYTES = 10; // key, version, correlation id, length of the client id
+    private static final int FIXED_HEADER_BYTES = 10; // key, version, correlation id, client id length
 
     private final ApiCatalog catalog;
     private final int maxPlainBytes;
@@ -26,13 +26,19 @@ public final class RequestDecoder {
     private byte[] clientIdBytes = new byte[0];
 
     /**
-     * @param maxPlainBytes limit on the part of a request that is not records
+     * Creates a decoder that does not meter heap usage.
+     *
+     * @param maxPlainBytes the size limit of a request, excluding its records
      */
     public RequestDecoder(ApiCatalog catalog, int maxPlainBytes) {
         this(catalog, maxPlainBytes, HeapMeter.NONE);
     }
 
-    /** @param meter is charged for the decoded requests; {@link #decode} passes on its exception */
+    /**
+     * Creates a decoder that meters heap usage.
+     *
+     * @param meter is charged for the decoded requests; {@link #decode} propagates its exception
+     */
     public RequestDecoder(ApiCatalog catalog, int maxPlainBytes, HeapMeter meter) {
         this.meter = meter;
         this.readable = new MeteredReadable(meter);
@@ -41,9 +47,9 @@ public final class RequestDecoder {
     }
 
     /**
-     * Decodes one frame, from the buffer's position to its limit (both are moved).
+     * Decodes one frame from the buffer's position to its limit, and modifies both.
      *
-     * @throws InvalidRequestException when it is not a request that is spoken; the connection should be closed
+     * @throws InvalidRequestException if the frame is not a supported request; the connection should be closed
      */
     public DecodedRequest decode(ByteBuffer frame) throws InvalidRequestException {
         if (frame.remaining() < FIXED_HEADER_BYTES) {
@@ -77,7 +83,7 @@ public final class RequestDecoder {
             return new DecodedRequest(api, version, correlationId, clientId, body, readable.viewed(), Optional.empty());
         } catch (HeapMeter.ExhaustedException e) {
             throw e;
-        } catch (RuntimeException e) { // whatever the generated classes throw at bytes that are not such a message
+        } catch (RuntimeException e) { // the generated classes throw various exceptions for malformed input
             String detail = e instanceof BufferUnderflowException ? "a length exceeds the frame" : e.toString();
             throw new InvalidRequestException("malformed " + api.name() + " version " + version + ": " + detail);
         }
@@ -97,7 +103,7 @@ public final class RequestDecoder {
                 Optional.of(catalog.unsupportedApiVersionsResponse()));
     }
 
-    /** Makes a new string only when the client id is not the one of the connection's last request. */
+    /** Reads the client id, and allocates a string only if it differs from the previous request's. */
     private void readClientId(ByteBuffer frame) throws InvalidRequestException {
         short length = frame.getShort();
         if (length > frame.remaining()) {

@@ -37,7 +37,7 @@ public record ViewQuery(Kind kind, long offset, long records) {
         return new ViewQuery(Kind.SHIFT, fromOffset, records);
     }
 
-    /** Whether a tagged field of a request or response has this tag and a valid size. */
+    /** Returns whether a tagged field of a request or response has this tag and a valid size. */
     static boolean isField(int tag, int size) {
         return tag == TAG && (size == REQUEST_BYTES || size == Long.BYTES);
     }

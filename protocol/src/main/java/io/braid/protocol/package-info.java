@@ -1,7 +1,7 @@
 /**
- * The Kafka wire protocol: which versions are spoken, and how frames become requests and responses become frames.
+ * The Kafka wire protocol: the supported versions, and the decoding of requests and encoding of responses.
  *
- * <p>Read {@link io.braid.protocol.ApiCatalog} first. This package and its children are the only place that knows
- * Kafka's generated message classes as a codec. Everything here is stateless or owned by one connection's event loop.
+ * <p>Read {@link io.braid.protocol.ApiCatalog} first. Only this package and its subpackages use Kafka's generated
+ * message classes as a codec. Everything here is stateless or owned by one connection's event loop.
  */
 package io.braid.protocol;

@@ -33,7 +33,7 @@ class CodecTest {
 
     @ParameterizedTest
     @EnumSource(ApiKeys.class)
-    void requestsOfEveryVersionAreReadAndWrittenAsKafkaDoes(ApiKeys key) throws Exception {
+    void requestsOfEveryVersionMatchKafkasEncoding(ApiKeys key) throws Exception {
         RandomMessages messages = new RandomMessages(key.id);
         RequestDecoder decoder = new RequestDecoder(catalog, MAX_PLAIN_BYTES);
         for (short version : key.hasValidVersion() ? key.allVersions() : List.<Short>of()) {
@@ -57,7 +57,7 @@ class CodecTest {
 
     @ParameterizedTest
     @EnumSource(ApiKeys.class)
-    void responsesOfEveryVersionAreWrittenAsKafkaDoes(ApiKeys key) {
+    void responsesOfEveryVersionMatchKafkasEncoding(ApiKeys key) {
         RandomMessages messages = new RandomMessages(1000 + key.id);
         for (short version : key.hasValidVersion() ? key.allVersions() : List.<Short>of()) {
             for (int round = 0; round < ROUNDS; round++) {
@@ -79,14 +79,14 @@ class CodecTest {
     }
 
     @Test
-    void randomFramesAreDecodedOrRefused() {
+    void randomFramesAreDecodedOrRejected() {
         Random random = new Random(7);
         List<ApiKeys> keys = List.of(ApiKeys.values());
         RequestDecoder decoder = new RequestDecoder(catalog, MAX_PLAIN_BYTES);
         for (int round = 0; round < 300_000; round++) {
             byte[] frame = new byte[random.nextInt(120)];
             random.nextBytes(frame);
-            if (frame.length >= 4 && round % 4 != 0) { // most with a header that is spoken
+            if (frame.length >= 4 && round % 4 != 0) { // most frames get a supported header
                 ApiKeys key = keys.get(random.nextInt(keys.size()));
                 ByteBuffer.wrap(frame).putShort(key.id).putShort((short)
                         random.nextInt(Math.max(1, key.latestVersion(true) + 1)));
@@ -100,7 +100,7 @@ class CodecTest {
 
     @ParameterizedTest
     @EnumSource(ApiKeys.class)
-    void mutatedFramesOfEveryVersionAreDecodedOrRefused(ApiKeys key) {
+    void mutatedFramesOfEveryVersionAreDecodedOrRejected(ApiKeys key) {
         Random random = new Random(key.id);
         RandomMessages messages = new RandomMessages(2000 + key.id);
         RequestDecoder decoder = new RequestDecoder(catalog, MAX_PLAIN_BYTES);
@@ -132,7 +132,7 @@ class CodecTest {
         return mutated;
     }
 
-    /** Anything but a request or an InvalidRequestException fails the test. */
+    /** Fails the test unless decoding succeeds or throws an InvalidRequestException. */
     private static void decodeOrRefuse(RequestDecoder decoder, byte[] frame) {
         try {
             assertThat(decoder.decode(direct(frame))).isNotNull();
@@ -142,7 +142,7 @@ class CodecTest {
     }
 
     @Test
-    void lyingLengthsAreRefusedWithoutAllocating() {
+    void invalidLengthsAreRejectedWithoutAllocating() {
         RequestDecoder decoder = new RequestDecoder(catalog, MAX_PLAIN_BYTES);
         for (int length : new int[] {0x7fffffff, 0x10000000, 2_000_000, -2}) {
             byte[] metadata = ByteBuffer.allocate(4).putInt(length).array();
@@ -196,7 +196,7 @@ class CodecTest {
     }
 
     @Test
-    void keysAndVersionsOutsideOfTheCatalogAreRefused() {
+    void keysAndVersionsOutsideTheCatalogAreRejected() {
         RequestDecoder decoder =
                 new RequestDecoder(ApiCatalog.builder().kafka(ApiKeys.METADATA).build(), 1000);
         for (short[] keyVersion : new short[][] {{9999, 0}, {-5, 0}, {3, 99}, {3, -1}, {1, 4}, {10_001, 0}}) {
@@ -209,7 +209,7 @@ class CodecTest {
     }
 
     @Test
-    void unknownVersionOfApiVersionsIsAnsweredInVersionZeroWithTheKeys() throws Exception {
+    void unknownApiVersionsVersionGetsVersionZeroResponseWithKeys() throws Exception {
         byte[] frame = Frames.request(ApiKeys.API_VERSIONS, (short) 4, 5, "c", new byte[] {1, 1, 0});
         ByteBuffer.wrap(frame).putShort(2, (short) 127);
 
@@ -224,7 +224,7 @@ class CodecTest {
     }
 
     @Test
-    void oldProduceIsRefusedForEachPartition() throws Exception {
+    void legacyProduceIsRejectedForEachPartition() throws Exception {
         ProduceRequestData produce = produce("old", MemoryRecords.readableRecords(ByteBuffer.allocate(50)));
         byte[] version3 = Frames.bytes(produce, (short) 3);
         byte[] body = Arrays.copyOfRange(version3, 2, version3.length); // without the transactional id
@@ -249,7 +249,7 @@ class CodecTest {
     }
 
     @Test
-    void oldProduceWithoutAcknowledgementCannotBeAnswered() {
+    void legacyProduceWithAcksZeroIsInvalid() {
         byte[] version3 = Frames.bytes(produce("old", MemoryRecords.EMPTY).setAcks((short) 0), (short) 3);
         byte[] frame =
                 Frames.request(ApiKeys.PRODUCE, (short) 1, 9, "c", Arrays.copyOfRange(version3, 2, version3.length));
@@ -258,7 +258,7 @@ class CodecTest {
     }
 
     @Test
-    void largeRecordsGoOutWithoutACopyAndSmallOnesInOnePiece() {
+    void largeRecordsAreSentWithoutCopyAndSmallOnesInOnePiece() {
         ByteBuf large = Unpooled.directBuffer().writeZero(FrameWritable.MAX_COPIED_BYTES + 1);
         encoder.encodeResponse(PooledByteBufAllocator.DEFAULT, api(ApiKeys.FETCH), (short) 12, 1, fetched(large));
         assertThat(encoder.pieces()).hasSize(3).contains(large);

@@ -11,11 +11,11 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/** Frames for tests, made with Kafka's own code. */
+/** Builds test frames with Kafka's classes. */
 public final class Frames {
     private Frames() {}
 
-    /** A catalog of every key in every version for which there are classes. */
+    /** Returns a catalog of every key and version that has message classes. */
     public static ApiCatalog everything() {
         ApiCatalog.Builder builder = ApiCatalog.builder();
         for (ApiKeys key : ApiKeys.values()) {
@@ -26,7 +26,7 @@ public final class Frames {
         return builder.build();
     }
 
-    /** A request without its length field. */
+    /** Returns a request frame without its length field. */
     public static byte[] request(ApiKeys key, short version, int correlationId, String clientId, byte[] body) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(key.id)
@@ -43,7 +43,7 @@ public final class Frames {
         return request(key, version, correlationId, "test", bytes(body, version));
     }
 
-    /** The message alone, as Kafka writes it. */
+    /** Returns a message body as Kafka encodes it. */
     public static byte[] bytes(Message message, short version) {
         ByteBuffer written = MessageUtil.toByteBufferAccessor(message, version).buffer();
         byte[] bytes = new byte[written.remaining()];
@@ -55,7 +55,7 @@ public final class Frames {
         return new ByteBufferAccessor(ByteBuffer.wrap(bytes));
     }
 
-    /** The bytes of the pieces that an encoder made; releases them. */
+    /** Concatenates and releases the pieces from an encoder. */
     public static byte[] join(List<Object> pieces) {
         ByteBuf all = Unpooled.buffer();
         for (Object piece : pieces) {

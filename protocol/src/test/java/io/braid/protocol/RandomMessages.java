@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Random bodies of messages, written from Kafka's schemas and not by the code under test. Owned by one test. */
+/** Generates random message bodies from Kafka's schemas, independently of the code under test. Owned by one test. */
 final class RandomMessages {
     private static final int MAX_DEPTH = 8;
 
@@ -25,7 +25,7 @@ final class RandomMessages {
         this.random = new Random(seed);
     }
 
-    /** The bytes of one message of this schema. */
+    /** Returns one encoded message with this schema. */
     byte[] body(Schema schema) {
         Struct struct = struct(schema, 0);
         ByteBuffer bytes = ByteBuffer.allocate(struct.sizeOf());

@@ -1,2 +1,2 @@
-/** JSON, as the tools of Braid print it for other programs. */
+/** The JSON output that Braid's tools print for other programs. */
 package io.braid.protocol.json;

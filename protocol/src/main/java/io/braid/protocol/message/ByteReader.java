@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Reads what {@link ByteWriter} wrote. Trusts nothing: a length or count that the bytes cannot hold is a
- * {@link MalformedException}, and nothing is allocated for it. Owned by one thread.
+ * Reads the format of {@link ByteWriter}. The input is untrusted: a length or count that exceeds the remaining bytes
+ * causes a {@link MalformedException} before any memory is allocated for it. Owned by one thread.
  */
 public final class ByteReader {
     private static final int LIST_ELEMENT_BYTES = 24;
@@ -47,10 +47,10 @@ public final class ByteReader {
         return end - position;
     }
 
-    /** Fails unless everything was read. */
+    /** Throws unless all bytes have been read. */
     public void expectEnd() {
         if (position != end) {
-            throw new MalformedException(remaining() + " bytes too many");
+            throw new MalformedException(remaining() + " unexpected trailing bytes");
         }
     }
 
@@ -72,7 +72,7 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new MalformedException("a number of more than ten bytes");
+        throw new MalformedException("varint is longer than ten bytes");
     }
 
     public int readVarint() {
@@ -96,7 +96,7 @@ public final class ByteReader {
         return value >>> 1 ^ -(value & 1);
     }
 
-    /** A {@link #readSigned} that fits an int. */
+    /** Reads a {@linkplain #readSigned signed number} that must fit in an int. */
     public int readSignedInt() {
         long value = readSigned();
         if (value != (int) value) {
@@ -142,7 +142,7 @@ public final class ByteReader {
         return readRaw(readVarint());
     }
 
-    /** As many bytes; their length was read, or is known. */
+    /** Reads bytes whose length is already known. */
     public byte[] readRaw(int length) {
         checkLength(length);
         byte[] value = new byte[length];
@@ -151,7 +151,7 @@ public final class ByteReader {
         return value;
     }
 
-    /** Elements take at least one byte each. */
+    /** Reads a list. Each element must occupy at least one byte. */
     public <T> List<T> readList(Function<ByteReader, T> readElement) {
         int count = readLength();
         meter.charge((long) count * LIST_ELEMENT_BYTES);
@@ -162,7 +162,7 @@ public final class ByteReader {
         return values;
     }
 
-    /** Skips the fields that newer versions may have put here. */
+    /** Skips the tagged fields that newer versions may have added. */
     public void skipTaggedFields() {
         readTaggedFields(field -> {});
     }
@@ -188,13 +188,13 @@ public final class ByteReader {
 
     private void checkLength(int length) {
         if (length < 0 || length > remaining()) {
-            throw new MalformedException("length " + length + " where " + remaining() + " bytes are left");
+            throw new MalformedException("length " + length + " exceeds the remaining " + remaining() + " bytes");
         }
     }
 
     private void need(int count) {
         if (remaining() < count) {
-            throw new MalformedException("the bytes end too early");
+            throw new MalformedException("unexpected end of data");
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 
-/** Writes the primitives of our messages and of the metadata formats to a growing array. Owned by one thread. */
+/** Writes the primitive types of Braid's messages and metadata formats to a growing array. Owned by one thread. */
 public final class ByteWriter {
     private byte[] bytes;
     private int size;
@@ -23,7 +23,7 @@ public final class ByteWriter {
         return size;
     }
 
-    /** What was written, as a copy. */
+    /** Returns a copy of the bytes written. */
     public byte[] toByteArray() {
         return Arrays.copyOf(bytes, size);
     }
@@ -41,7 +41,7 @@ public final class ByteWriter {
         writeByte(value ? 1 : 0);
     }
 
-    /** Seven bits a byte, the lowest first; a negative number takes ten. */
+    /** Writes seven bits per byte, least significant first. A negative number takes ten bytes. */
     public void writeVarlong(long value) {
         ensure(10);
         long rest = value;
@@ -52,27 +52,27 @@ public final class ByteWriter {
         bytes[size++] = (byte) rest;
     }
 
-    /** As {@link #writeVarlong}; a negative number takes five. */
+    /** Like {@link #writeVarlong}, but a negative number takes five bytes. */
     public void writeVarint(int value) {
         writeVarlong(value & 0xFFFFFFFFL);
     }
 
-    /** A number that may be -1 or a little below: zigzag, then as {@link #writeVarlong}. */
+    /** Writes a zigzag-encoded varlong, which is compact for small negative numbers such as -1. */
     public void writeSigned(long value) {
         writeVarlong(value << 1 ^ value >> 63);
     }
 
-    /** Two bytes, the highest first. */
+    /** Writes two bytes, big-endian. */
     public void writeInt16(short value) {
         writeFixed(value, Short.BYTES);
     }
 
-    /** Four bytes, the highest first. */
+    /** Writes four bytes, big-endian. */
     public void writeInt32(int value) {
         writeFixed(value, Integer.BYTES);
     }
 
-    /** Eight bytes, the highest first. */
+    /** Writes eight bytes, big-endian. */
     public void writeLong(long value) {
         writeFixed(value, Long.BYTES);
     }
@@ -89,25 +89,25 @@ public final class ByteWriter {
         writeLong(id.getLeastSignificantBits());
     }
 
-    /** Length in bytes, then UTF-8. */
+    /** Writes the length in bytes, followed by the UTF-8 encoding. */
     public void writeString(String value) {
         writeBytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Length, then the bytes. */
+    /** Writes the length, followed by the bytes. */
     public void writeBytes(byte[] value) {
         writeVarint(value.length);
         writeRaw(value);
     }
 
-    /** The bytes alone: their length is known, or was written. */
+    /** Writes the bytes without a length. */
     public void writeRaw(byte[] value) {
         ensure(value.length);
         System.arraycopy(value, 0, bytes, size, value.length);
         size += value.length;
     }
 
-    /** Count, then the elements. */
+    /** Writes the count, followed by the elements. */
     public <T> void writeList(List<T> values, BiConsumer<ByteWriter, T> writeElement) {
         writeVarint(values.size());
         for (T value : values) {
@@ -115,7 +115,10 @@ public final class ByteWriter {
         }
     }
 
-    /** The place where newer versions put fields that older ones may skip: their count, then tag, length and bytes of each. */
+    /**
+     * Writes an empty list of tagged fields. Newer versions can put skippable fields here: a count, then the tag,
+     * length and bytes of each.
+     */
     public void writeNoTaggedFields() {
         writeVarint(0);
     }

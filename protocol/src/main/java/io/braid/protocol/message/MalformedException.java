@@ -1,6 +1,6 @@
 package io.braid.protocol.message;
 
-/** Bytes that are not what they should be: a message, command, record or snapshot. */
+/** Signals a malformed message, command, record or snapshot. */
 public class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

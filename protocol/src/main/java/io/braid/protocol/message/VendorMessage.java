@@ -10,10 +10,7 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/**
- * A message of Braid's own, on Kafka's framing. It is written as its fields, and then tagged fields, which a receiver of an older
- * version skips.
- */
+/** A Braid message in Kafka's framing. Its fields are followed by tagged fields, which older receivers skip. */
 public abstract class VendorMessage implements ApiMessage {
     private final short apiKey;
 
@@ -24,7 +21,7 @@ public abstract class VendorMessage implements ApiMessage {
     /** Writes all fields. */
     protected abstract void encode(ByteWriter out);
 
-    /** Reads what {@link #encode} wrote into this message, which is new. */
+    /** Reads the output of {@link #encode} into this newly created message. */
     protected abstract void decode(ByteReader in);
 
     /** Writes optional fields, which are sent as tagged field 0 so that older releases skip them. Writing nothing omits the tag. */
@@ -64,7 +61,7 @@ public abstract class VendorMessage implements ApiMessage {
         readFields(new ByteReader(in.readArray(in.remaining())).meteredBy(meter));
     }
 
-    /** The fields as they are written, tagged ones included. */
+    /** Returns the encoded fields, including tagged fields. */
     protected final byte[] fields(ObjectSerializationCache cache) {
         byte[] fields = cache.getSerializedValue(this);
         if (fields == null) {
@@ -86,7 +83,7 @@ public abstract class VendorMessage implements ApiMessage {
         return fields;
     }
 
-    /** Reads what {@link #fields} gave. */
+    /** Decodes the output of {@link #fields}. */
     protected final void readFields(byte[] fields) {
         readFields(new ByteReader(fields));
     }
@@ -102,9 +99,9 @@ public abstract class VendorMessage implements ApiMessage {
         return List.of();
     }
 
-    /** Offered by requests that several brokers are asked at once. */
+    /** Throws unless overridden. Requests that are sent to several brokers concurrently override it. */
     @Override
     public Message duplicate() {
-        throw new UnsupportedOperationException("a message of API " + apiKey + " is not copied");
+        throw new UnsupportedOperationException("messages of API " + apiKey + " cannot be duplicated");
     }
 }

@@ -1,6 +1,7 @@
 /**
- * What Braid's own messages are made of. Each extends {@link io.braid.protocol.message.VendorMessage} and lies where it is spoken:
- * between clients and brokers in {@link io.braid.protocol.watch}, the others in the modules above. The metadata's records are written
- * with the same {@link io.braid.protocol.message.ByteWriter}. Owned by one thread at a time.
+ * The building blocks of Braid's own messages. Each message extends {@link io.braid.protocol.message.VendorMessage}.
+ * Messages between clients and brokers are in {@link io.braid.protocol.watch} and {@link io.braid.protocol.page}; the
+ * others are in the modules that use them. Metadata records use the same {@link io.braid.protocol.message.ByteWriter}.
+ * Objects are owned by one thread at a time.
  */
 package io.braid.protocol.message;

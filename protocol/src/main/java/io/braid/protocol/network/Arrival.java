@@ -1,24 +1,24 @@
 package io.braid.protocol.network;
 
 /**
- * How far a connection has come on the way to its first request, and whether its client takes too long over it.
+ * Tracks a connection's progress through the TLS handshake and authentication, and detects clients that are too slow.
  *
- * <p>Time counts while it is the client's turn, and anew when another connection from the same address has come a step further: whoever
- * opens thousands at once is not silent but busy, and if these were closed they would be begun again. Yet no step takes longer than
- * {@link #MOST_LIMITS}.
+ * <p>The timeout runs only while the server is waiting for the client. It restarts whenever another connection from the
+ * same address makes progress, because a client that opens thousands of connections is busy rather than unresponsive,
+ * and would only reopen any that are closed. No step may take longer than {@link #MOST_LIMITS} timeouts.
  *
- * <p>Owned by the event loop of the connection; {@link #isLate} may be called on any thread.
+ * <p>Owned by the connection's event loop; {@link #isLate} may be called on any thread.
  */
 final class Arrival {
     private static final int MOST_LIMITS = 20;
 
-    /** What is awaited. */
+    /** The step that the connection is waiting for. */
     enum Step {
         HELLO("no TLS"),
-        /** The server: there are handshakes to do that came before. */
+        /** The connection is queued on the server behind earlier handshakes. */
         TURN(""),
         HANDSHAKE("no TLS handshake"),
-        LOGIN("no login"),
+        LOGIN("no authentication"),
         NOTHING("");
 
         private final String missing;
@@ -42,9 +42,9 @@ final class Arrival {
         return step == one;
     }
 
-    /** Something else is awaited from now on. */
+    /** Moves on to the next step. */
     void await(Step next, long nowNs) {
-        if (next != Step.HANDSHAKE) { // that one is a step of the server's
+        if (next != Step.HANDSHAKE) { // starting the handshake is progress by the server, not the client
             address.advance(nowNs);
         }
         sinceNs = nowNs;
@@ -59,7 +59,7 @@ final class Arrival {
         return takenNs > limitNs && (nowNs - address.advancedNs() > limitNs || takenNs > MOST_LIMITS * limitNs);
     }
 
-    /** What the client has not done, for the log. */
+    /** Describes what the client has failed to do, for the log. */
     String missing() {
         return step.missing;
     }

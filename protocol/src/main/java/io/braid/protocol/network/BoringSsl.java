@@ -40,7 +40,7 @@ public final class BoringSsl {
                         .findFirst());
     }
 
-    /** Whether BoringSSL both signs with such a key and accepts it from a peer. */
+    /** Returns whether BoringSSL both signs with such a key and accepts it from a peer. */
     private static boolean isSupported(PublicKey key) {
         return key instanceof ECPublicKey ec
                 ? ec.getParams().getOrder().bitLength() <= 384

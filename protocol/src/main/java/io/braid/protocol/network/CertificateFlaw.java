@@ -10,14 +10,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What is wrong with a certificate that a node is to show, though its files can be read. Stateless. */
+/** Detects problems with a node's certificate that do not prevent its files from being read. Stateless. */
 public final class CertificateFlaw {
     private CertificateFlaw() {}
 
     /**
-     * Why nobody would take a certificate today; empty if there is no such reason.
+     * Returns why peers would reject the certificate today, or empty if there is no problem.
      *
-     * @param chain its own certificate first
+     * @param chain the certificate chain, starting with the node's own
      */
     public static Optional<String> of(PrivateKey key, List<? extends Certificate> chain) {
         Instant now = Instant.now();
@@ -25,7 +25,7 @@ public final class CertificateFlaw {
             X509Certificate one = (X509Certificate) certificate;
             String name = "the certificate of " + one.getSubjectX500Principal().getName();
             if (now.isAfter(one.getNotAfter().toInstant())) {
-                return Optional.of(name + " has expired on " + one.getNotAfter().toInstant());
+                return Optional.of(name + " expired on " + one.getNotAfter().toInstant());
             }
             if (now.isBefore(one.getNotBefore().toInstant())) {
                 return Optional.of(
@@ -35,9 +35,9 @@ public final class CertificateFlaw {
         try {
             return belongTogether(key, chain.get(0))
                     ? Optional.empty()
-                    : Optional.of("the private key is not that of the first certificate");
+                    : Optional.of("the private key does not match the first certificate");
         } catch (GeneralSecurityException e) {
-            return Optional.of("the private key signs nothing: " + e.getMessage());
+            return Optional.of("the private key cannot be used for signing: " + e.getMessage());
         }
     }
 
@@ -47,7 +47,7 @@ public final class CertificateFlaw {
             return false;
         }
         if (key instanceof RSAKey own && certificate.getPublicKey() instanceof RSAKey certified) {
-            return own.getModulus().equals(certified.getModulus()); // RSASSA-PSS has no signature algorithm by name
+            return own.getModulus().equals(certified.getModulus()); // RSASSA-PSS has no named signature algorithm
         }
         String algorithm = keys.startsWith("Ed") ? keys : "SHA256with" + (keys.equals("EC") ? "ECDSA" : keys);
         byte[] text = {1, 2, 3};

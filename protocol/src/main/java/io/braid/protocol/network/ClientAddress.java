@@ -1,17 +1,17 @@
 package io.braid.protocol.network;
 
-/** What the connections from one address have in common. Thread-safe; their number is the {@link ConnectionQuota}'s. */
+/** The state shared by the connections from one address. Thread-safe; {@link ConnectionQuota} maintains the count. */
 final class ClientAddress {
     int connections; // guarded by the quota
 
     private volatile long advancedNs = System.nanoTime();
 
-    /** One of its connections came a step further on the way to its first request. */
+    /** Records that one of the connections has completed a setup step. */
     void advance(long nowNs) {
         advancedNs = nowNs;
     }
 
-    /** When one last did, in {@link System#nanoTime}; else when the first came. */
+    /** Returns the {@link System#nanoTime} of the last completed step, or of the first connection if there was none. */
     long advancedNs() {
         return advancedNs;
     }

@@ -3,7 +3,7 @@ package io.braid.protocol.network;
 /**
  * The memory that the client connections of a node share, in bytes.
  *
- * @param frames requests as they were received, from their length field until their response is written
+ * @param frames the received requests, from their length field until their response is written
  * @param requests the estimated heap of decoded requests, until their response is written
  * @param responses encoded responses that the socket has not accepted yet
  */

@@ -34,50 +34,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection under a {@link ProtocolClient}: requests out, answers matched to them in order.
+ * The connection behind a {@link ProtocolClient}. It sends requests and matches responses to them in order.
  *
- * <p>Owned by its event loop. Other threads put requests into {@link #outbox}; one task at a time takes all of them over
- * and flushes once.
+ * <p>Owned by its event loop. Other threads add requests to {@link #outbox}, and a single task writes all of them and
+ * flushes once.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 final class ClientConnection extends ChannelInboundHandlerAdapter implements FrameReader.Handler {
     private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** Largest answer: a snapshot of the metadata, or a fetch. */
+    /** The maximum response size, sufficient for a metadata snapshot or a fetch. */
     private static final int MAX_FRAME_BYTES = 128 << 20;
 
     private final ApiCatalog catalog;
     private final String peer;
     private final String clientId;
     private final InFlightBytes inFlight;
-    private final boolean sharesMemory; // which large answers then hold until they are released
+    private final boolean sharesMemory; // large responses hold the shared memory until they are released
     private final FrameReader reader;
     private final MessageEncoder encoder = new MessageEncoder();
     private final Queue<Call> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean sendScheduled = new AtomicBoolean();
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
-    /** By correlation id, those that are answered in any order. */
+    /** Requests whose responses may arrive out of order, by correlation id. */
     private final Map<Integer, Call> loose = new HashMap<>();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private volatile ChannelHandlerContext context; // set before the client is handed out
-    private volatile boolean open = true; // false as soon as the end is certain
+    private volatile ChannelHandlerContext context; // set before the client is returned to the caller
+    private volatile boolean open = true; // false as soon as the connection is known to be closing
     private int nextCorrelationId;
     private String endReason = "connection closed";
     private long lastReadNs;
 
-    /** In which form a caller takes the answer to a request. */
+    /** How the response to a request is delivered. */
     enum AnswerForm {
-        /** On the heap, free of its frame. */
+        /** The response is copied to the heap and is independent of its frame. */
         COPIED,
-        /** It may hold views of its frame, which is released when they are done with. */
+        /** The response may hold views of its frame, and the caller must release it. */
         LEASED,
-        /** The server sends none: an empty one is given when the operating system has taken the request. */
+        /** The server sends no response. An empty one is delivered once the request has been written to the socket. */
         NONE
     }
 
-    /** A request on its way; it stays in line after its timeout, until its answer comes and is dropped. */
+    /** An in-flight request. After a timeout it stays queued until its response arrives and is dropped. */
     private static final class Call {
         final Api api;
         final short version;
@@ -144,12 +144,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
             }
         } catch (RejectedExecutionException e) {
             MessageEncoder.discard(call.request, call.version);
-            call.answer.completeExceptionally(new IOException(peer + ": event loop has ended", e));
+            call.answer.completeExceptionally(new IOException(peer + ": the event loop has shut down", e));
         }
         return call.answer;
     }
 
-    /** A large answer may take longer than the time-out: what counts then is that more of it comes, or is kept waiting here. */
+    /** Extends the timeout while a large response is still arriving or is waiting for memory. */
     private void onTimeout(Call call, Duration timeout) {
         boolean comes = reader.insideFrame() && System.nanoTime() - lastReadNs < timeout.toNanos();
         if (!call.answer.isDone() && isOpen() && (comes || reader.waitsForMemory())) {
@@ -157,7 +157,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
                     .schedule(() -> onTimeout(call, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
         } else if (!call.answer.isDone()) {
             call.answer.completeExceptionally(
-                    new TimeoutException(call.api.name() + " to " + peer + " not answered within " + timeout));
+                    new TimeoutException(call.api.name() + " to " + peer + " got no response within " + timeout));
         }
     }
 
@@ -181,7 +181,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         try {
             encoder.encodeRequest(context.alloc(), call.api, call.version, call.correlationId, clientId, call.request);
         } catch (RuntimeException e) {
-            fail(call, new IllegalArgumentException(call.api.name() + " cannot be written: " + e.getMessage(), e));
+            fail(call, new IllegalArgumentException(call.api.name() + " cannot be encoded: " + e.getMessage(), e));
             return;
         }
         if (call.api.answeredInAnyOrder()) {
@@ -233,7 +233,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
                 context.channel().config().setAutoRead(!reader.waitsForMemory());
             });
         } catch (RejectedExecutionException e) {
-            log.debug("event loop has ended peer={}", peer);
+            log.debug("event loop has shut down peer={}", peer);
         }
     }
 
@@ -247,7 +247,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         if (frameBytes > 0 && frameBytes <= MAX_FRAME_BYTES) {
             return true;
         }
-        onViolation("answer of " + frameBytes + " bytes, allowed are 1 to " + MAX_FRAME_BYTES);
+        onViolation("invalid response size of " + frameBytes + " bytes; must be 1 to " + MAX_FRAME_BYTES);
         return false;
     }
 
@@ -259,7 +259,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
             ByteBuffer frame = buffer.internalNioBuffer(index, length);
             int correlationId = frame.getInt();
             if (call == null || correlationId != call.correlationId) {
-                onViolation("answer " + correlationId + " instead of " + (call == null ? "none" : call.correlationId));
+                onViolation("response has correlation id " + correlationId + ", expected " + (call == null ? "none" : call.correlationId));
             } else {
                 call.timeout.cancel(false);
                 FrameLease taken = lease;
@@ -268,7 +268,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
                 return;
             }
         } catch (RuntimeException e) {
-            onViolation("malformed answer to " + (call == null ? "nothing" : call.api.name()) + ": " + e);
+            onViolation("malformed response to " + (call == null ? "no request" : call.api.name()) + ": " + e);
         }
         lease.release();
         if (call != null) {
@@ -276,7 +276,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    /** The request that a frame answers; null when none waits. */
+    /** Removes and returns the request that a frame responds to, or null if none is waiting. */
     private Call answered(ByteBuf buffer, int index, int length) {
         Call call = loose.isEmpty() || length < Integer.BYTES ? null : loose.remove(buffer.getInt(index));
         return call == null ? waiting.poll() : call;
@@ -296,7 +296,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         try {
             taken = call.answer.complete(new LeasedResponse(readBody(call, frame), lease));
         } finally {
-            if (!taken) { // malformed, or too late
+            if (!taken) { // the response is malformed or arrived after the timeout
                 lease.release();
             }
         }
@@ -314,7 +314,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         return response;
     }
 
-    /** Keeps the tagged fields of ours that Kafka's classes do not know, see {@link MetadataVersionTag} and {@link ViewTag}. */
+    /**
+     * Keeps Braid's tagged fields, which Kafka's classes do not know; see {@link MetadataVersionTag} and
+     * {@link ViewTag}.
+     */
     private static final class ResponseReadable extends FrameReadable {
         ResponseReadable(ByteBuffer frame, boolean copyBytes) {
             super(frame, Integer.MAX_VALUE, copyBytes);

@@ -2,22 +2,23 @@ package io.braid.protocol.network;
 
 import io.netty.buffer.ByteBuf;
 
-/** Finds the end of what a TLS client says first (RFC 8446, 4 and 5.1; TLS 1.2 has the same form). Stateless. */
+/** Finds the end of a TLS ClientHello (RFC 8446, sections 4 and 5.1; TLS 1.2 uses the same framing). Stateless. */
 final class ClientHello {
     private static final int HANDSHAKE = 22;
-    private static final int RECORD_HEADER_BYTES = 5; // type, version, length of the rest
+    private static final int RECORD_HEADER_BYTES = 5; // type, version, length
     private static final int LENGTH_AT = 3;
-    private static final int MESSAGE_HEADER_BYTES = 4; // type, length of the rest
+    private static final int MESSAGE_HEADER_BYTES = 4; // type, length
 
     private ClientHello() {}
 
     /**
-     * Whether the message is there to its end, over as many records as it takes; so is what cannot become one, for TLS to refuse.
+     * Returns whether the message is complete, even if it spans several records. Also returns true for data that cannot
+     * be a ClientHello, so that TLS rejects it.
      *
-     * @param in keeps its reader index
+     * @param in its reader index is not changed
      */
     static boolean isWhole(ByteBuf in) {
-        int length = 0; // of the message
+        int length = 0; // the length of the message
         int seen = 0;
         int at = in.readerIndex();
         while (at < in.writerIndex()) {

@@ -9,14 +9,15 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * How a {@link ProtocolClient} connects. Immutable.
+ * The connection settings of a {@link ProtocolClient}. Immutable.
  *
- * @param clientId in the header of every request
- * @param connectTimeout for the connection
- * @param handshakeTimeout for the TLS handshake, which a busy server may let wait for its turn
- * @param tls the context of the next connection, which may be another one than that of the last; plaintext when empty
- * @param verifyHostname whether the server's certificate must name the host that was connected to
- * @param memory what large answers of this and other connections share until they are released; empty where nothing is shared
+ * @param clientId the id sent with every request
+ * @param connectTimeout the timeout for connecting
+ * @param handshakeTimeout the timeout for the TLS handshake, which a busy server may queue
+ * @param tls supplies the TLS context for each new connection; empty for plaintext
+ * @param verifyHostname whether the server's certificate must match the host name
+ * @param memory the memory that large responses share across connections until they are released; empty if none is
+ *     shared
  */
 public record ConnectOptions(
         String clientId,
@@ -25,7 +26,7 @@ public record ConnectOptions(
         Optional<Supplier<SslContext>> tls,
         boolean verifyHostname,
         Optional<LargeFrames> memory) {
-    /** Between our own nodes: without TLS, 5 s. */
+    /** The defaults between nodes: plaintext, with a timeout of 5 s. */
     public static final ConnectOptions DEFAULT =
             new ConnectOptions("braid", Duration.ofSeconds(5), Optional.empty(), true);
 
@@ -53,27 +54,30 @@ public record ConnectOptions(
         }
     }
 
-    /** The same with another limit on the TLS handshake, which else is that on the connection. */
+    /** Returns a copy with another handshake timeout. It defaults to the connect timeout. */
     public ConnectOptions withHandshakeTimeout(Duration timeout) {
         return new ConnectOptions(clientId, connectTimeout, timeout, tls, verifyHostname, memory);
     }
 
-    /** The same with TLS, if there is a context for it. */
+    /** Returns a copy that uses TLS if a context is given. */
     public ConnectOptions withTls(Optional<SslContext> context) {
         return withRenewedTls(context.map(one -> () -> one));
     }
 
-    /** The same with TLS, if there is a source of contexts: each connection asks it. */
+    /** Returns a copy that uses TLS if a supplier is given. The supplier is called for each connection. */
     public ConnectOptions withRenewedTls(Optional<Supplier<SslContext>> contexts) {
         return new ConnectOptions(clientId, connectTimeout, handshakeTimeout, contexts, verifyHostname, memory);
     }
 
-    /** The same with memory for large answers that connections share. */
+    /** Returns a copy whose large responses use the given shared memory. */
     public ConnectOptions withMemory(LargeFrames shared) {
         return new ConnectOptions(clientId, connectTimeout, handshakeTimeout, tls, verifyHostname, Optional.of(shared));
     }
 
-    /** Says either way: Netty's contexts for clients check names unless they are told not to; null would change nothing. */
+    /**
+     * Sets host name verification explicitly. Netty's client contexts enable it by default, and null would leave it
+     * unchanged.
+     */
     void secure(SSLEngine engine) {
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm(verifyHostname ? "HTTPS" : "");

@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * How many connections may be open, in total, from one address and of one user; servers may share one. Its limits may change at any time:
- * connections that are open stay. Thread-safe.
+ * Limits the number of open connections in total, per address and per user. Servers may share an instance. The limits
+ * can change at any time without affecting open connections. Thread-safe.
  */
 public final class ConnectionQuota {
-    /** Share of all connections that one user may have, unless the operator sets a number. */
+    /** The default percentage of all connections that one user may have. */
     public static final int DEFAULT_USER_PERCENT = 90;
 
     /**
-     * How many connections there may be.
+     * The connection limits.
      *
-     * @param perAddress from an address that is not in {@code ofAddress}
-     * @param ofAddress from addresses with a number of their own
-     * @param perUser of one authenticated user
+     * @param perAddress the limit for an address that is not in {@code ofAddress}
+     * @param ofAddress per-address overrides
+     * @param perUser the limit for one authenticated user
      */
     public record Limits(int total, int perAddress, Map<InetAddress, Integer> ofAddress, int perUser) {
         public static final Limits NONE = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of());
@@ -57,12 +57,14 @@ public final class ConnectionQuota {
         return limits;
     }
 
-    /** Also asks this about each connection, on the thread that accepts it; it must not block. */
+    /** Sets an additional check for each new connection. It runs on the accepting thread and must not block. */
     public void admit(Predicate<InetAddress> newAdmission) {
         admission = newAdmission;
     }
 
-    /** Counts a connection in, unless it is one too many: then it is empty. Each that was counted in must {@link #leave}. */
+    /**
+     * Registers a connection, or returns empty if it is rejected. Each registered connection must call {@link #leave}.
+     */
     Optional<ClientAddress> enter(InetAddress address) {
         return admission.test(address) ? count(address) : Optional.empty();
     }

@@ -23,7 +23,7 @@ final class ConnectionShare {
         return budget;
     }
 
-    /** The most that this connection can ever hold. */
+    /** Returns the most that this connection can ever hold. */
     long maxBytes() {
         return Math.max(freeBytes, budget.maxOf(user()));
     }
@@ -55,7 +55,7 @@ final class ConnectionShare {
         return charged > 0;
     }
 
-    /** Whether the connection is charged although its user has little of the budget left. */
+    /** Returns whether the connection is charged although its user has little of the budget left. */
     boolean isScarce() {
         return isCharged() && budget.isScarceFor(chargedUser);
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is known of one connection, for handlers. Thread-safe. */
+/** The state of one connection that is visible to handlers. Thread-safe. */
 public final class ConnectionState {
     private static final Logger log = LoggerFactory.getLogger(ConnectionState.class);
 
@@ -27,12 +27,12 @@ public final class ConnectionState {
     private volatile boolean closed;
     private volatile boolean loggedIn = true;
     private volatile boolean bareLogin;
-    private volatile long sessionEndNs; // 0 for never
+    private volatile long sessionEndNs; // 0 if the session never expires
     private volatile Runnable ending = () -> {};
     private List<Runnable> onClose = List.of(); // guarded by lock
 
     /**
-     * State of a connection that the caller keeps; servers make their own.
+     * Creates the state of a connection that the caller manages. Servers create their own.
      *
      * @param id unique in this process
      */
@@ -40,7 +40,11 @@ public final class ConnectionState {
         this(id, listener, remoteAddress, principal, ImmediateEventExecutor.INSTANCE);
     }
 
-    /** @param eventLoop the thread that owns the connection */
+    /**
+     * Creates the state of a connection that is owned by an event loop.
+     *
+     * @param eventLoop the thread that owns the connection
+     */
     public ConnectionState(
             long id, String listener, InetSocketAddress remoteAddress, Principal principal, EventExecutor eventLoop) {
         this.id = id;
@@ -50,7 +54,7 @@ public final class ConnectionState {
         this.principal = Objects.requireNonNull(principal, "principal");
     }
 
-    /** Unique in this process. */
+    /** Returns an id that is unique in this process. */
     public long id() {
         return id;
     }
@@ -67,14 +71,17 @@ public final class ConnectionState {
         return principal;
     }
 
-    /** Until {@link #logIn}, the connection takes only the requests by which clients log in. For the owner, before the first one. */
+    /**
+     * Restricts the connection to authentication requests until {@link #logIn}. The owner must call this before the
+     * first request.
+     */
     public void awaitLogin() {
         loggedIn = false;
     }
 
     /**
-     * Until {@link #logIn}, what comes next are messages of the login without a request around them, as clients before Kafka 1.0 send them, and
-     * some newer ones. For handlers, before they answer the request that begins the login.
+     * Treats the following frames as raw SASL tokens until {@link #logIn}, as sent by clients before Kafka 1.0 and some
+     * newer ones. A handler must call this before it responds to the handshake request.
      */
     public void awaitBareLogin() {
         bareLogin = true;
@@ -84,20 +91,20 @@ public final class ConnectionState {
         return bareLogin && !loggedIn;
     }
 
-    /** Whether requests of all kinds are taken. */
+    /** Returns whether the connection accepts requests of all types. */
     public boolean loggedIn() {
         return loggedIn;
     }
 
-    /** Who the client is, as its certificate shows. For the owner, before the first request. */
+    /** Sets the principal from the client's certificate. The owner must call this before the first request. */
     public void identify(Principal shown) {
         principal = shown;
     }
 
     /**
-     * The client has shown who it is, for the first time or again.
+     * Records a successful authentication or re-authentication.
      *
-     * @param endNs in {@link System#nanoTime}, when it has to do so again; 0 for never
+     * @param endNs the {@link System#nanoTime} at which the session expires, or 0 if it never does
      */
     public void logIn(Principal shown, long endNs) {
         principal = shown;
@@ -105,13 +112,16 @@ public final class ConnectionState {
         loggedIn = true;
     }
 
-    /** Whether the client should have logged in again by now. */
+    /** Returns whether the session has expired without re-authentication. */
     boolean sessionEnded(long nowNs) {
         long endNs = sessionEndNs;
         return endNs != 0 && nowNs - endNs > 0;
     }
 
-    /** Closes the connection once what was asked is answered; any thread, before the last answer. */
+    /**
+     * Closes the connection after all pending responses have been sent. May be called on any thread, before the last
+     * response.
+     */
     public void closeWhenAnswered() {
         ending.run();
     }
@@ -120,17 +130,17 @@ public final class ConnectionState {
         ending = action;
     }
 
-    /** The thread on which the connection's requests are handled; whatever a handler keeps of a connection it owns. */
+    /** Returns the thread that handles the connection's requests and owns the handlers' per-connection state. */
     public EventExecutor eventLoop() {
         return eventLoop;
     }
 
-    /** The value of this class that a handler left here, such as what ApiVersions told about the client. */
+    /** Returns the value of this class that a handler has stored, such as the client information from ApiVersions. */
     public <T> Optional<T> get(Class<T> type) {
         return Optional.ofNullable(type.cast(attributes.get(type)));
     }
 
-    /** Leaves a value for later requests; replaces an earlier one of the same class. */
+    /** Stores a value for later requests, replacing any value of the same class. */
     public void put(Object value) {
         synchronized (lock) {
             if (attributes.isEmpty()) {
@@ -144,7 +154,10 @@ public final class ConnectionState {
         return closed;
     }
 
-    /** Runs the action once when the connection ends, on its event loop; at once, on this thread, if it has ended. */
+    /**
+     * Runs the action once on the event loop when the connection closes, or immediately on this thread if it is already
+     * closed.
+     */
     public void onClose(Runnable action) {
         synchronized (lock) {
             if (!closed) {
@@ -156,7 +169,7 @@ public final class ConnectionState {
         action.run();
     }
 
-    /** Marks the connection ended and runs what waited for it; a second call does nothing. For the owner. */
+    /** Marks the connection as closed and runs the close actions. Called by the owner; further calls have no effect. */
     public void markClosed() {
         List<Runnable> actions;
         synchronized (lock) {
@@ -167,8 +180,8 @@ public final class ConnectionState {
         for (Runnable action : actions) {
             try {
                 action.run();
-            } catch (RuntimeException e) { // one listener's failure must not keep the news from the others
-                log.error("listener of a closed connection failed {}", this, e);
+            } catch (RuntimeException e) { // one failing action must not prevent the others from running
+                log.error("connection close listener failed {}", this, e);
             }
         }
     }

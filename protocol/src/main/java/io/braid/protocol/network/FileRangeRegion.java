@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A range of a file on its way to a socket. Releases its file when it is sent or dropped. Owned by the event loop.
+ * A file range that is being written to a socket. It releases its file when it has been sent or dropped. Owned by the
+ * event loop.
  *
- * <p>A file that ends before its range does is an IOException, which closes the connection: the length of the frame was
- * announced, and Netty would wait for the missing bytes for ever.
+ * <p>If the file is shorter than the range, an IOException closes the connection. The frame's length has already been
+ * sent, and Netty would otherwise wait forever for the missing bytes.
  */
 final class FileRangeRegion extends AbstractReferenceCounted implements FileRegion {
     private static final Logger log = LoggerFactory.getLogger(FileRangeRegion.class);
@@ -23,7 +24,7 @@ final class FileRangeRegion extends AbstractReferenceCounted implements FileRegi
     private final FileRange range;
     private long transferred;
 
-    /** Takes over the range's reference to its file. */
+    /** Takes ownership of the range's reference to its file. */
     FileRangeRegion(FileRange range) {
         this.range = range;
     }
@@ -65,7 +66,7 @@ final class FileRangeRegion extends AbstractReferenceCounted implements FileRegi
         return sent;
     }
 
-    /** The next bytes in a buffer, for a channel that has to encrypt them; they count as transferred. */
+    /** Reads the next bytes into a buffer for a channel that must encrypt them, and counts them as transferred. */
     ByteBuf read(ByteBufAllocator allocator, int maxBytes) throws IOException {
         int length = (int) Math.min(maxBytes, range.length() - transferred);
         ByteBuf bytes = allocator.directBuffer(length, length);
@@ -75,7 +76,7 @@ final class FileRangeRegion extends AbstractReferenceCounted implements FileRegi
                 int read = bytes.writeBytes(range.source().channel(), from, bytes.writableBytes());
                 if (read <= 0) {
                     checkFileSize(range.position() + range.length());
-                    throw new IOException("a file ends within a range to send, at " + from);
+                    throw new IOException("the file ends at " + from + ", within the range being sent");
                 }
                 transferred += read;
             }
@@ -90,8 +91,8 @@ final class FileRangeRegion extends AbstractReferenceCounted implements FileRegi
     private void checkFileSize(long neededBytes) throws IOException {
         long size = range.source().channel().size();
         if (size < neededBytes) {
-            log.error("connection closed, a file ends within a range to send size={} needed={}", size, neededBytes);
-            throw new IOException("file of " + size + " bytes, needed are " + neededBytes);
+            log.error("closing connection, file is shorter than the range being sent size={} needed={}", size, neededBytes);
+            throw new IOException("the file has " + size + " bytes, but the range requires " + neededBytes);
         }
     }
 

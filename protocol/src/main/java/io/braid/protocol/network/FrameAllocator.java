@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
-/** Lets a connection's {@link FrameReader} choose what the socket is read into. */
+/** Lets a connection's {@link FrameReader} choose the buffer for each socket read. */
 final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private final FrameReader reader;
 
@@ -22,7 +22,7 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 
             @Override
             public int guess() {
-                return 0; // only asked by the allocate above it
+                return 0; // used only by the overridden allocate
             }
         };
     }

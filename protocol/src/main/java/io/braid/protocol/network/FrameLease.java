@@ -3,8 +3,8 @@ package io.braid.protocol.network;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What a request holds until it is answered: the memory of its frame, and its share of the cap on bytes in flight.
- * Immutable; released once, on any thread.
+ * The resources that a request holds until its response: the frame's memory and its share of the in-flight byte limit.
+ * Immutable; must be released once, on any thread.
  */
 record FrameLease(ByteBuf buffer, int chargedBytes, InFlightBytes inFlight) {
     /** Holds nothing. */

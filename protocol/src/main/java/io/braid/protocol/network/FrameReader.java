@@ -5,16 +5,17 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 
 /**
- * Cuts what a connection receives into frames. Owned by the connection's event loop.
+ * Splits the bytes that a connection receives into frames. Owned by the connection's event loop.
  *
- * <p>It chooses the buffer of each read from the socket. While the length of the next frame is not known, that is a small
- * chunk, and frames that lie in it whole are handed on from there. A larger frame gets a buffer of its own, of exactly its
- * size and four bytes for the length of the frame behind it, into which the socket is read without another copy.
+ * <p>The reader chooses the buffer for each socket read. While the length of the next frame is unknown, it reads a
+ * small chunk, and passes on any complete frames directly from it. A larger frame gets a dedicated buffer of exactly
+ * its size plus four bytes for the next frame's length, which the socket fills without another copy.
  *
- * <p>A length is only a claim, so memory follows what a peer has shown: a frame gets its whole buffer at once up to twice
- * the largest frame that the connection has completed (but {@link #INITIAL_TRUST_BYTES} to {@link #MAX_TRUST_BYTES}); a
- * larger one starts with that much and doubles as it fills. One that grows beyond {@link #MAX_TRUST_BYTES}, or while others
- * hold all that they may, waits until there is memory for all of it.
+ * <p>A declared length is untrusted, so memory follows what the peer has actually sent. A frame gets its entire buffer
+ * immediately if it is at most twice the size of the connection's largest completed frame, clamped between
+ * {@link #INITIAL_TRUST_BYTES} and {@link #MAX_TRUST_BYTES}. A larger frame starts at that size and doubles as it
+ * fills. If it grows beyond {@link #MAX_TRUST_BYTES}, or the in-flight limit is reached, it waits until there is memory
+ * for all of it.
  */
 final class FrameReader {
     static final int INITIAL_TRUST_BYTES = 16 << 10;
@@ -24,51 +25,56 @@ final class FrameReader {
     private static final int LENGTH_BYTES = Integer.BYTES;
     private static final int MIN_CHUNK_BYTES = 2 << 10;
     private static final int MAX_CHUNK_BYTES = 64 << 10;
-    private static final int LARGE_FRAME_BYTES = 32 << 10; // behind such frames, look for a length only
+    private static final int LARGE_FRAME_BYTES = 32 << 10; // after such a frame, read little more than the next length
     private static final int LENGTH_CHUNK_BYTES = 256;
 
-    /** Takes frames; on the event loop. */
+    /** Receives frames on the event loop. */
     interface Handler {
-        /** Whether the next frame may be begun. When not, the caller of {@link #resume} will know. */
+        /** Returns whether the next frame may be started. If not, the handler calls {@link #resume} later. */
         boolean ready();
 
-        /** Whether a frame of this size is acceptable, asked before memory is given to it; 0 never is. */
+        /**
+         * Returns whether a frame of this size is valid. Called before memory is allocated for it; 0 is never valid.
+         */
         boolean accept(int frameBytes);
 
-        /** Whether an acceptable frame may be received now. If not, the handler calls {@link #resume} later. */
+        /** Returns whether a valid frame may be received now. If not, the handler calls {@link #resume} later. */
         default boolean admit(int frameBytes) {
             return true;
         }
 
         /**
-         * A frame is complete. The buffer is borrowed: retain it to keep it.
+         * Receives a complete frame. The buffer is borrowed, so retain it to keep it.
          *
-         * @param chargedBytes what was counted for it in the caps on memory, for the handler to release
+         * @param chargedBytes the amount charged to the in-flight limit, which the handler must release
          */
         void onFrame(ByteBuf buffer, int index, int length, int chargedBytes);
 
-        /** The frame waits for memory: nothing is to be read from the socket until {@link #onMemory}. */
+        /** Called when a frame is waiting for memory. The socket must not be read until {@link #onMemory}. */
         void awaitMemory();
 
-        /** There is memory: to go on, run this on the event loop, and then read on. Any thread. */
+        /**
+         * Called on any thread when the memory is available. The handler must run the task on the event loop and then
+         * resume reading.
+         */
         void onMemory(Runnable goOn);
 
-        /** Nothing more will be read: the peer broke the framing, or there is no memory for what it sends. */
+        /** Called when reading has stopped because of invalid framing or a lack of memory. */
         void onViolation(String reason);
     }
 
     private final Handler handler;
     private final InFlightBytes inFlight;
 
-    private ByteBuf chunk; // not parsed to its end because the handler was not ready, or while parsing; else null
-    private ByteBuf frame; // a frame with a buffer of its own, partly filled; else null
-    private int frameBytes; // size of `frame` when complete
-    private int chargedBytes; // counted for `frame`
-    private int length; // bytes of the next length field that have come, in its upper bytes' order
-    private int lengthBytes; // how many
-    private boolean waitsForMemory; // before `frame` can take more
+    private ByteBuf chunk; // the chunk being parsed or waiting for the handler, or null
+    private ByteBuf frame; // the partially filled buffer of a large frame, or null
+    private int frameBytes; // the complete size of that frame
+    private int chargedBytes; // the amount charged for that frame
+    private int length; // the bytes of the next length field received so far, big-endian
+    private int lengthBytes; // the number of those bytes
+    private boolean waitsForMemory; // the frame cannot grow until memory is reserved
     private final ArrayDeque<ByteBuf> ahead =
-            new ArrayDeque<>(0); // came although nothing was to be read: what TLS had at hand
+            new ArrayDeque<>(0); // data that TLS delivered while reading was paused
     private int nextChunkBytes = MIN_CHUNK_BYTES;
     private int largestFrameBytes;
     private boolean parsing;
@@ -79,7 +85,7 @@ final class FrameReader {
         this.inFlight = inFlight;
     }
 
-    /** The buffer for the next read from the socket, with a reference for the reader. */
+    /** Returns the buffer for the next socket read, with one reference for the caller. */
     ByteBuf allocate(ByteBufAllocator allocator) {
         if (frame != null && !waitsForMemory) {
             return frame.retain();
@@ -87,8 +93,8 @@ final class FrameReader {
         return allocator.directBuffer(nextChunkBytes, nextChunkBytes);
     }
 
-    /** Takes what was read into the buffer of {@link #allocate}, with its reference. */
-    @SuppressWarnings("ReferenceEquality") // equal contents do not make it the same buffer
+    /** Processes a buffer from {@link #allocate} after a read, and takes ownership of its reference. */
+    @SuppressWarnings("ReferenceEquality") // compares buffer identity, not contents
     void onRead(ByteBuf buffer) {
         if (ended) {
             buffer.release();
@@ -122,7 +128,7 @@ final class FrameReader {
         parse();
     }
 
-    /** Puts what another buffer brings (with TLS there is always one in between) into a frame that was begun. */
+    /** Copies data from another buffer into the current frame. With TLS, data always arrives this way. */
     private void fill(ByteBuf buffer) {
         while (frame != null && !waitsForMemory && buffer.isReadable()) {
             int missing = frameBytes - frame.writerIndex();
@@ -135,7 +141,7 @@ final class FrameReader {
         }
     }
 
-    /** Goes on with what was read before, after the handler was not ready. */
+    /** Continues parsing buffered data after the handler was not ready. */
     void resume() {
         if (!ended && !parsing && chunk != null) {
             parse();
@@ -149,27 +155,27 @@ final class FrameReader {
         }
     }
 
-    /** Whether data was read that waits until the handler is ready. */
+    /** Returns whether buffered data is waiting for the handler. */
     boolean hasUnparsed() {
         return chunk != null || !ahead.isEmpty();
     }
 
-    /** Whether the rest of a frame may be read. */
+    /** Returns whether the rest of the current frame may be read. */
     boolean takesRest() {
         return frame != null && !waitsForMemory;
     }
 
-    /** Whether a frame waits for memory. */
+    /** Returns whether a frame is waiting for memory. */
     boolean waitsForMemory() {
         return waitsForMemory;
     }
 
-    /** Whether the peer owes the rest of a frame. */
+    /** Returns whether a frame has been partially received. */
     boolean insideFrame() {
         return frame != null || lengthBytes > 0;
     }
 
-    /** Releases what is held. Later reads are dropped. */
+    /** Releases all buffers. Later reads are dropped. */
     void end() {
         ended = true;
         releaseChunk();
@@ -211,7 +217,7 @@ final class FrameReader {
                 if (frame != null) {
                     frame.writeBytes(chunk);
                     if (!frame.isWritable()) {
-                        grow(); // else the next read would have no room, now and for ever
+                        grow(); // otherwise the next read would have no room and never make progress
                     }
                 }
             }
@@ -219,7 +225,7 @@ final class FrameReader {
         releaseChunk();
     }
 
-    /** Collects the length field from the buffer. False when it is not complete, or not acceptable. */
+    /** Reads the length field from the buffer. Returns false if it is incomplete or invalid. */
     private boolean readLength(ByteBuf from) {
         while (lengthBytes < LENGTH_BYTES) {
             if (!from.isReadable()) {
@@ -246,7 +252,7 @@ final class FrameReader {
         frameBytes = size;
         try {
             frame = allocator.directBuffer(capacity, maxCapacity);
-        } catch (OutOfMemoryError e) { // Netty's own limit on direct memory
+        } catch (OutOfMemoryError e) { // Netty's direct memory limit
             outOfMemory();
         }
     }
@@ -271,7 +277,8 @@ final class FrameReader {
     }
 
     private void reserveRest() {
-        // What waits for its turn counts as large, whatever its size: it is by its size that memory is given back.
+        // Charge a queued frame as large regardless of its size, because the amount determines the pool to which it is
+        // released.
         int charge = Math.max(frame.maxCapacity(), LargeFrames.ABOVE_BYTES + 1);
         waitsForMemory = true;
         boolean reserved = inFlight.large()
@@ -330,7 +337,7 @@ final class FrameReader {
         } finally {
             complete.release();
         }
-        // With the whole length of the next frame at hand, it can be read without a chunk in between.
+        // If the next frame's length is complete, read that frame directly into its own buffer.
         if (!ended && lengthBytes == LENGTH_BYTES && handler.ready()) {
             if (!handler.accept(length)) {
                 end();

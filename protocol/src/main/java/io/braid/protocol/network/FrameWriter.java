@@ -10,10 +10,13 @@ import io.netty.channel.FileRegion;
 import io.netty.channel.MessageSizeEstimator;
 import java.util.List;
 
-/** Hands encoded frames to a channel. Stateless. */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
+/** Writes encoded frames to a channel. Stateless. */
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 final class FrameWriter {
-    /** Counts file ranges at their length, so that the channel's watermarks hold for what a peer has not yet read. */
+    /**
+     * Counts file ranges at their full length, so that the channel's watermarks apply to all data that the peer has not
+     * read.
+     */
     static final MessageSizeEstimator SIZES = () -> {
         MessageSizeEstimator.Handle buffers = DefaultMessageSizeEstimator.DEFAULT.newHandle();
         return message -> message instanceof FileRegion region
@@ -23,7 +26,10 @@ final class FrameWriter {
 
     private FrameWriter() {}
 
-    /** Writes the frame that was encoded last, without a flush. On the event loop. With TLS the channel needs a {@link TlsSender}. */
+    /**
+     * Writes the last encoded frame without flushing. Must be called on the event loop. With TLS, the channel needs a
+     * {@link TlsSender}.
+     */
     static void write(ChannelHandlerContext context, MessageEncoder encoder) {
         List<Object> pieces = encoder.pieces();
         for (int i = 0; i < pieces.size(); i++) {

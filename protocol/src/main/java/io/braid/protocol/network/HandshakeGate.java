@@ -9,23 +9,25 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.function.Supplier;
 
 /**
- * The TLS of a new connection: keeps what the client says first until its turn comes in the {@link HandshakeLine}, and only then puts
- * Netty's handler behind itself. What comes later in the handshake does not wait. Goes away when the handshake is done.
+ * Delays the TLS handshake of a new connection. It buffers the ClientHello until the connection's turn in the
+ * {@link HandshakeLine}, and only then adds Netty's TLS handler after itself. Later handshake messages do not wait. The
+ * gate removes itself when the handshake completes.
  *
- * <p>Tells the handlers behind it of {@link HandshakeTurn}; how long a client may take is theirs to say. Owned by the event loop.
+ * <p>It fires {@link HandshakeTurn} events to the following handlers, which enforce the client's timeout. Owned by the
+ * event loop.
  */
 final class HandshakeGate extends ChannelInboundHandlerAdapter {
-    /** Of what a client says first; when so much has come, the connection is not read until its turn. */
+    /** The buffer limit for the ClientHello. Once it is reached, the connection is not read until its turn. */
     static final int MAX_HELLO_BYTES = 16 << 10;
 
     private final HandshakeLine line;
     private final Supplier<SslContext> contexts;
-    private final Runnable turn = this::begin; // the same object to join and to leave
+    private final Runnable turn = this::begin; // the same instance must be used to join and to leave
     private ChannelHandlerContext context;
     private ByteBuf hello = Unpooled.EMPTY_BUFFER;
-    private boolean full; // and not read any more
+    private boolean full; // the buffer is full and reading is paused
     private boolean waits;
-    private SslHandler tls; // null until the turn
+    private SslHandler tls; // null until the handshake starts
 
     HandshakeGate(HandshakeLine line, Supplier<SslContext> contexts) {
         this.line = line;
@@ -49,7 +51,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
 
     private void keep(ByteBuf more) {
         int bytes = hello.readableBytes() + more.readableBytes();
-        ByteBuf all = context.alloc().buffer(bytes).writeBytes(hello).writeBytes(more); // no larger than it must be
+        ByteBuf all = context.alloc().buffer(bytes).writeBytes(hello).writeBytes(more); // allocate no more than needed
         hello.release();
         more.release();
         hello = all;
@@ -68,7 +70,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
         if (context.channel().isActive()) {
             try {
                 beginTls();
-            } catch (RuntimeException | Error e) { // as if it had come out of the read
+            } catch (RuntimeException | Error e) { // report it as if the read had thrown it
                 context.fireExceptionCaught(e);
             }
         }
@@ -101,7 +103,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
         context.fireChannelInactive();
     }
 
-    /** The connection has ended, or the handshake. */
+    /** Called when the connection closes or the handshake completes. */
     @Override
     public void handlerRemoved(ChannelHandlerContext ignored) {
         line.leave(turn);

@@ -7,21 +7,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The TLS handshakes that an event loop has yet to begin, oldest first.
+ * The queue of TLS handshakes that an event loop has yet to start, oldest first.
  *
- * <p>One takes as long as dozens of requests, and clients come by the thousand when a node was away. So each pass of the loop begins one at
- * most, and all flights of all handshakes together take half of the loop's time: in the other half it serves who is connected.
+ * <p>A handshake costs as much as dozens of requests, and thousands of clients reconnect after a node restarts. Each
+ * iteration of the loop therefore starts at most one, and handshakes together may use half of the loop's time. The
+ * other half serves established connections.
  *
- * <p>Owned by the event loop, but for {@link #size}.
+ * <p>Owned by the event loop, except for {@link #size}.
  */
 final class HandshakeLine {
-    /** So much of the loop's time goes by for each part of it that handshakes take. */
+    /** Handshakes may use 1/SHARE of the loop's time. */
     private static final int SHARE = 2;
 
-    /** Handshakes may be ahead of their share by so much: Netty's loops do not sleep for less than half of it. */
+    /** How far handshakes may exceed their share. Netty's loops do not sleep for less than half of this. */
     private static final long AHEAD_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How the line is called from its event loop: after a time, but never twice in one pass. */
+    /** Schedules a task on the event loop after a delay, and never twice in one iteration. */
     @FunctionalInterface
     interface Passes {
         void call(Runnable task, long delayNs);
@@ -31,22 +32,22 @@ final class HandshakeLine {
     private final LongSupplier clockNs;
     private final Set<Runnable> waiting = new LinkedHashSet<>();
     private boolean turnComes;
-    private long paidUntilNs; // when handshakes will have had no more than their share
+    private long paidUntilNs; // the time at which handshakes are back within their share
     private volatile int size;
 
-    /** @param clockNs as {@link System#nanoTime} */
+    /** @param clockNs a clock like {@link System#nanoTime} */
     HandshakeLine(Passes passes, LongSupplier clockNs) {
         this.passes = passes;
         this.clockNs = clockNs;
         this.paidUntilNs = clockNs.getAsLong();
     }
 
-    /** How many wait; any thread. */
+    /** Returns the number of waiting handshakes. May be called on any thread. */
     int size() {
         return size;
     }
 
-    /** Runs it when all that came before have had their turn, and never within this call. */
+    /** Queues a handshake to run after all earlier ones, and never within this call. */
     void join(Runnable handshake) {
         waiting.add(handshake);
         size = waiting.size();
@@ -56,13 +57,13 @@ final class HandshakeLine {
         }
     }
 
-    /** It is not to be run any more; does nothing if it is not in the line. */
+    /** Removes a handshake from the queue, if it is there. */
     void leave(Runnable handshake) {
         waiting.remove(handshake);
         size = waiting.size();
     }
 
-    /** Does a part of a handshake, and counts the time that it takes. */
+    /** Runs part of a handshake and accounts for its time. */
     void work(Runnable part) {
         long startNs = clockNs.getAsLong();
         try {

@@ -1,9 +1,9 @@
 package io.braid.protocol.network;
 
-/** What {@link TlsTurns} tells the handlers of a connection: whose turn it is until there is TLS. */
+/** The events that {@link TlsTurns} fires to a connection's handlers before TLS is established. */
 public enum HandshakeTurn {
-    /** The client has said what it has to, and waits for this side. */
+    /** The client has sent its ClientHello and is waiting for the server. */
     AWAITED,
-    /** The handshake begins: from now on it is for the client to answer. */
+    /** The handshake has started, so the server is now waiting for the client. */
     CAME
 }

@@ -5,17 +5,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The cap on bytes of requests that are being received or wait for their answer, over all connections that share it.
- * Thread-safe; nothing blocks.
+ * Limits the total size of the requests that are being received or are waiting for a response, across all connections
+ * that share it. Thread-safe and non-blocking.
  *
- * <p>At the cap no connection begins a new frame until a quarter of the cap is free. Frames that were begun would then wait
- * for one another for ever, each with half of its bytes, so they go on as {@linkplain LargeFrames large frames} do: in turn, with
- * memory for all that is missing. Large frames have three quarters of the cap, whatever others hold: see {@link #mostBytes}.
+ * <p>At the limit, no connection starts a new frame until a quarter of the limit is free. Partially received frames
+ * could then deadlock, so they continue like {@linkplain LargeFrames large frames}: one after another, each with enough
+ * memory to complete. Large frames may use three quarters of the limit regardless of other usage; see
+ * {@link #mostBytes}.
  */
 public final class InFlightBytes {
     private final long capBytes;
     private final LargeFrames large;
-    /** Without large frames. */
+    /** The bytes in use, excluding large frames. */
     private final AtomicLong used = new AtomicLong();
 
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -36,7 +37,7 @@ public final class InFlightBytes {
         return capBytes;
     }
 
-    /** What may be held with such a cap, unless a single frame is larger than three quarters of it. */
+    /** Returns the maximum usage for a limit, unless a single frame exceeds three quarters of it. */
     public static long mostBytes(long capBytes) {
         return capBytes + largeBytes(capBytes);
     }
@@ -45,7 +46,7 @@ public final class InFlightBytes {
         return capBytes - capBytes / 4;
     }
 
-    /** Bytes held now. */
+    /** Returns the bytes currently in use. */
     public long usedBytes() {
         return used.get() + large.usedBytes();
     }
@@ -62,12 +63,15 @@ public final class InFlightBytes {
         return large;
     }
 
-    /** Counts bytes of a new frame, which the caller begins because it was not {@link #full}. */
+    /** Charges a new frame. The caller must have checked that the limit was not {@linkplain #full reached}. */
     void add(long bytes) {
         used.addAndGet(bytes);
     }
 
-    /** Counts more bytes of a frame that was begun; false, and nothing is counted, where that would pass the cap. */
+    /**
+     * Charges more bytes for a partially received frame. Returns false, without charging, if that would exceed the
+     * limit.
+     */
     boolean tryGrow(long bytes) {
         if (used.addAndGet(bytes) <= capBytes) {
             return true;
@@ -76,7 +80,7 @@ public final class InFlightBytes {
         return false;
     }
 
-    /** Gives back what was counted for a frame. */
+    /** Releases the charge of a frame. */
     void release(long bytes) {
         if (bytes > LargeFrames.ABOVE_BYTES) {
             large.release(bytes);
@@ -89,7 +93,7 @@ public final class InFlightBytes {
         }
     }
 
-    /** Counts a request that came another way than through a frame of its own; false, and nothing is counted, when there is no room. */
+    /** Charges a request that did not arrive in its own frame. Returns false, without charging, if there is no room. */
     public boolean tryHold(int bytes) {
         if (full()) {
             return false;
@@ -98,14 +102,14 @@ public final class InFlightBytes {
         return true;
     }
 
-    /** Gives back what {@link #tryHold} counted. */
+    /** Releases a charge from {@link #tryHold}. */
     public void letGo(int bytes) {
-        for (int left = bytes; left > 0; left -= LargeFrames.ABOVE_BYTES) { // more at once would count as a large frame
+        for (int left = bytes; left > 0; left -= LargeFrames.ABOVE_BYTES) { // a larger amount would be treated as a large frame
             release(Math.min(left, LargeFrames.ABOVE_BYTES));
         }
     }
 
-    /** Runs the action once, soon after there is room, on the thread that made it or on this one. */
+    /** Runs the action once when there is room, on the thread that frees the memory or on this thread. */
     void whenFree(Runnable action) {
         waiting.add(action);
         if (!full()) {

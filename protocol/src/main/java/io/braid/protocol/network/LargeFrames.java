@@ -5,16 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The memory of frames that are larger than {@link #ABOVE_BYTES}. Each gets all that it needs before more of it is received, in the order of asking,
- * so that no two wait for one another; one alone may be larger than the cap. Thread-safe; nothing blocks.
+ * The memory for frames larger than {@link #ABOVE_BYTES}. Each frame reserves its full size before more of it is
+ * received, in request order, so frames cannot deadlock. A single frame may exceed the limit if it is the only one.
+ * Thread-safe and non-blocking.
  */
 public final class LargeFrames {
-    /** Smaller frames grow with what has come of them. */
+    /** Smaller frames grow as their data arrives. */
     static final int ABOVE_BYTES = 4 << 20;
 
     private final long capBytes;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private volatile long used; // changed under the lock
+    private volatile long used; // written under the lock
 
     private record Waiting(long bytes, Runnable granted) {}
 
@@ -22,7 +23,10 @@ public final class LargeFrames {
         this.capBytes = capBytes;
     }
 
-    /** Takes memory; when that is false, {@code granted} runs once it was taken, on the thread that gave some back. */
+    /**
+     * Reserves memory. If this returns false, {@code granted} runs once the memory has been reserved, on the thread
+     * that freed it.
+     */
     synchronized boolean reserve(long bytes, Runnable granted) {
         if (waiting.isEmpty() && take(bytes)) {
             return true;
@@ -48,12 +52,12 @@ public final class LargeFrames {
         return fits;
     }
 
-    /** Bytes held now. */
+    /** Returns the bytes currently in use. */
     public long usedBytes() {
         return used;
     }
 
-    /** How much of a cap that others share is taken: never all of it. */
+    /** Returns the usage that counts against a shared limit, capped at this pool's own limit. */
     long countedBytes() {
         return Math.min(used, capBytes);
     }

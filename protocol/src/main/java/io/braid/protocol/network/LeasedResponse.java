@@ -2,7 +2,7 @@ package io.braid.protocol.network;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A response that refers to the frame it came in, until it is released. Released once, on any thread. */
+/** A response that references its frame until it is released. Must be released once, on any thread. */
 public final class LeasedResponse {
     private final ApiMessage body;
     private final FrameLease frame;
@@ -16,7 +16,7 @@ public final class LeasedResponse {
         return body;
     }
 
-    /** Gives the frame back: views of it must not be used any more. */
+    /** Releases the frame. Views of it must not be used afterward. */
     public void release() {
         frame.release();
     }

@@ -9,25 +9,26 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * What a listener asks of those who connect. Immutable.
+ * The security requirements of a listener. Immutable.
  *
- * @param tls the context of the next connection, which may be another one than that of the last; plaintext when empty
- * @param names says who a TLS handshake has shown
- * @param maxLoginBytes the largest request of a client that has yet to log in by SASL; 0 where nobody has to
+ * @param tls supplies the TLS context for each new connection; empty for plaintext
+ * @param names derives the principal from a TLS session
+ * @param maxLoginBytes the maximum request size before SASL authentication, or 0 if SASL is not required
  */
 public record ListenerSecurity(Optional<Supplier<SslContext>> tls, PeerNames names, int maxLoginBytes) {
-    /** Everybody may come and is {@link Principal#ANONYMOUS}. */
+    /** Accepts every client as {@link Principal#ANONYMOUS}. */
     public static final ListenerSecurity NONE = new ListenerSecurity(Optional.empty(), PeerNames.ANONYMOUS, 0);
 
-    /** Makes a principal of what a TLS handshake has shown. Called on event loops. */
+    /** Derives a principal from a TLS session. Called on event loops. */
     @FunctionalInterface
     public interface PeerNames {
         PeerNames ANONYMOUS = session -> Principal.ANONYMOUS;
 
         /**
-         * The principal of a peer.
+         * Returns the peer's principal.
          *
-         * @throws SSLException the certificate stands for nobody: the connection ends, with this message in the log
+         * @throws SSLException if the certificate maps to no principal; the connection is closed and the message is
+         *     logged
          */
         Principal of(SSLSession session) throws SSLException;
     }
@@ -40,7 +41,7 @@ public record ListenerSecurity(Optional<Supplier<SslContext>> tls, PeerNames nam
         }
     }
 
-    /** Whether clients have to log in by SASL before they may do anything else. */
+    /** Returns whether clients must authenticate with SASL before sending other requests. */
     public boolean wantsLogin() {
         return maxLoginBytes > 0;
     }

@@ -12,17 +12,20 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a connection may say before its client has logged in, and the messages of old clients' logins, which are no
- * requests: after SaslHandshake in version 0 a frame holds the bytes of the mechanism alone.
+ * Restricts the requests of unauthenticated connections, and converts the raw SASL tokens of old clients. After
+ * SaslHandshake version 0, each frame holds only the bytes of the mechanism, without a request header.
  */
 final class LoginMessages {
-    /** What a client may send before it has logged in, and after its session has ended. */
+    /** The requests that are allowed before authentication and after the session has expired. */
     private static final Set<Short> OF_LOGIN =
             Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
     private LoginMessages() {}
 
-    /** Why a request may not even be decoded: the client has not logged in, or not again. */
+    /**
+     * Returns the reason to reject a request without decoding it, if the client has not authenticated or its session
+     * has expired.
+     */
     static Optional<String> refusal(ConnectionState state, ByteBuf buffer, int index, int length, long nowNs) {
         boolean ended = state.sessionEnded(nowNs);
         if ((state.loggedIn() && !ended) || length < Short.BYTES || OF_LOGIN.contains(buffer.getShort(index))) {
@@ -30,11 +33,11 @@ final class LoginMessages {
         }
         return Optional.of(
                 ended
-                        ? "the session has ended, and the client did not log in again"
-                        : "request of key " + buffer.getShort(index) + " before a login, which this listener needs");
+                        ? "the session has expired, and the client did not re-authenticate"
+                        : "request with key " + buffer.getShort(index) + " before authentication, which this listener requires");
     }
 
-    /** The request that a message without one stands for. */
+    /** Wraps a raw SASL token in a SaslAuthenticate request. */
     static DecodedRequest asRequest(Api saslAuthenticate, ByteBuf buffer, int index, int length) {
         byte[] message = new byte[length];
         buffer.getBytes(index, message);
@@ -48,7 +51,10 @@ final class LoginMessages {
                 Optional.empty());
     }
 
-    /** The answer to such a message; none to a refusal, which has no form there but the end of the connection. */
+    /**
+     * Encodes a response as a raw SASL token. Returns empty for an error, which this format can only signal by closing
+     * the connection.
+     */
     static Optional<ByteBuf> asMessage(ByteBufAllocator allocator, SaslAuthenticateResponseData response) {
         if (response.errorCode() != Errors.NONE.code()) {
             return Optional.empty();

@@ -28,11 +28,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Certificates among our own nodes: each side shows one and wants one that the authority signed; who connects also looks
- * whether it names the host. Immutable; thread-safe.
+ * Mutual TLS between nodes. Each side presents a certificate and requires one signed by the CA, and the connecting side
+ * also verifies the host name. Immutable and thread-safe.
  *
- * @param server for a listener
- * @param client for those who connect to it
+ * @param server the context for listeners
+ * @param client the context for outgoing connections
  */
 public record MutualTls(SslContext server, SslContext client) {
     private static final Pattern KEY = Pattern.compile("-BEGIN [A-Z0-9 ]*PRIVATE KEY-++([^-]*+)-++END ");
@@ -40,10 +40,10 @@ public record MutualTls(SslContext server, SslContext client) {
     /**
      * Reads PEM files.
      *
-     * @param key private key, PKCS#8, not encrypted
-     * @param certificate chain that belongs to the key
-     * @param authority certificates that sign those of the others
-     * @throws IOException with one line that names the files, when one cannot be read or is not what it should be
+     * @param key the unencrypted PKCS #8 private key
+     * @param certificate the certificate chain for the key
+     * @param authority the CA certificates that sign the certificates of other nodes
+     * @throws IOException with a one-line message that names the files, if one is unreadable or invalid
      */
     public static MutualTls of(Path key, Path certificate, Path authority) throws IOException {
         File[] files = {certificate.toFile(), key.toFile(), authority.toFile()};
@@ -68,7 +68,7 @@ public record MutualTls(SslContext server, SslContext client) {
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IOException(
                     "TLS with " + key + ", " + certificate + " and " + authority + ": " + e.getMessage(), e);
-        } catch (StackOverflowError e) { // in a regular expression of Netty's parser
+        } catch (StackOverflowError e) { // thrown by a regular expression in Netty's parser
             throw new IOException("TLS with " + key + ", " + certificate + " and " + authority
                     + ": a file has too much whitespace around a PEM block");
         }
@@ -106,7 +106,7 @@ public record MutualTls(SslContext server, SslContext client) {
         return BoringSsl.obstacle(List.of(own)).isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
     }
 
-    /** Some editors save UTF-16, in which nobody finds the lines that a key begins and ends with. */
+    /** Rejects UTF-16, which some editors write and in which PEM parsers cannot find the BEGIN and END lines. */
     private static void requireBytesOfPem(File file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
             String first = new String(in.readNBytes(2), StandardCharsets.ISO_8859_1);

@@ -2,7 +2,7 @@ package io.braid.protocol.network;
 
 import io.braid.protocol.Api;
 
-/** Told what happens on the connections of a server, for metrics. Called on event loops; must be cheap and not throw. */
+/** Receives a server's connection events, for metrics. Called on event loops, so it must be fast and must not throw. */
 public interface NetworkListener {
     NetworkListener NONE = new NetworkListener() {};
 
@@ -10,24 +10,25 @@ public interface NetworkListener {
 
     default void connectionClosed(ConnectionState connection) {}
 
-    /** A connection was refused because there were too many. */
+    /** Called when a connection is rejected because a limit was reached. */
     default void connectionRefused(String listener) {}
 
-    /** A request was decoded and goes to its handler. */
+    /** Called when a request has been decoded, before it is handled. */
     default void requestReceived(ConnectionState connection, Api api, short version, int sizeBytes) {}
 
     /**
-     * A response (or the end of a request without one: 0 bytes) was handed to the socket.
+     * Called when a response has been written to the socket, or with 0 bytes when a request without a response
+     * completes.
      *
-     * @param handlerNs from the complete frame to the call of reply
-     * @param totalNs from the complete frame to the write, the wait for earlier requests of the connection included
+     * @param handlerNs the time from receiving the frame to the call of reply
+     * @param totalNs the time from receiving the frame to the write, including the wait for earlier responses
      */
     default void requestCompleted(
             ConnectionState connection, Api api, short version, long responseBytes, long handlerNs, long totalNs) {}
 
-    /** A connection was closed by this side because of what its peer sent (or did not). */
+    /** Called when the server closes a connection because the peer violated the protocol or timed out. */
     default void protocolViolation(ConnectionState connection, String reason) {}
 
-    /** A connection is no longer read (or is read again) because of a cap on bytes or requests in flight. */
+    /** Called when reading is paused or resumed because of a limit on in-flight bytes or requests. */
     default void readingPaused(ConnectionState connection, boolean paused) {}
 }

@@ -19,13 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One connection to a server, for requests among our own nodes. Requests are pipelined.
+ * One connection to a server, with pipelined requests.
  *
- * <p>Thread-safe. Futures complete on the connection's event loop, and what hangs on them must not block. It does not
- * reconnect: when the connection ends, all that waits fails with an IOException (whether the server acted on it is not
- * known), and the client is to be replaced.
+ * <p>Thread-safe. Futures complete on the connection's event loop, so dependent stages must not block. The client does
+ * not reconnect. When the connection closes, all pending requests fail with an IOException, the server may or may not
+ * have processed them, and you must create a new client.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 public final class ProtocolClient implements AutoCloseable {
     private final ClientConnection connection;
 
@@ -34,7 +34,7 @@ public final class ProtocolClient implements AutoCloseable {
     }
 
     /**
-     * Connects (5 s at most), with the host and port in the message of the IOException that the future may end in.
+     * Connects with a timeout of 5 s. On failure, the future has an IOException that names the host and port.
      *
      * @param catalog the keys and versions that may be sent
      */
@@ -43,7 +43,7 @@ public final class ProtocolClient implements AutoCloseable {
         return connect(host, port, catalog, group, ConnectOptions.DEFAULT);
     }
 
-    /** The same with a client id of its own, a limit on the time to connect, and TLS where there is a context for it. */
+    /** Connects with the given client id, timeouts and TLS settings. */
     public static CompletableFuture<ProtocolClient> connect(
             String host, int port, ApiCatalog catalog, EventLoopGroup group, ConnectOptions options) {
         ClientConnection connection = new ClientConnection(catalog, host + ":" + port, options);
@@ -69,7 +69,8 @@ public final class ProtocolClient implements AutoCloseable {
                             made.pipeline().addLast(tls, new TlsSender());
                             tls.handshakeFuture().addListener(done -> settle(secured, done));
                         } else {
-                            // With TLS it is Netty that chooses: what is read then is not what the frames hold.
+                            // Only plaintext is read directly into frame buffers. With TLS, Netty allocates the
+                            // buffers.
                             made.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
                             secured.complete(null);
                         }
@@ -106,25 +107,25 @@ public final class ProtocolClient implements AutoCloseable {
         }
     }
 
-    /** The thread that owns the connection: futures complete on it. */
+    /** Returns the thread that owns the connection and completes its futures. */
     public EventExecutor eventLoop() {
         return connection.eventLoop();
     }
 
     /**
-     * Sends a request. The response is on the heap and stays valid; the request may not be changed any more.
+     * Sends a request, which must not be modified afterward. The response is on the heap and remains valid.
      *
-     * <p>Fails with IllegalArgumentException (not in the catalog, or a message that cannot be written in this version),
-     * IOException (connection ended, or an answer that cannot be parsed, which ends it) or TimeoutException (the
-     * connection stays open, a late answer is dropped).
+     * <p>The future fails with an IllegalArgumentException if the request is not in the catalog or cannot be encoded in
+     * this version. It fails with an IOException if the connection closes, which a malformed response also causes.
+     * After a TimeoutException, the connection stays open and a late response is dropped.
      */
     public CompletableFuture<ApiMessage> send(short apiKey, short version, ApiMessage request, Duration timeout) {
         return send(apiKey, version, request, timeout, ClientConnection.AnswerForm.COPIED);
     }
 
     /**
-     * As {@link #send}, for a request that the server does not answer, such as one to produce with acks=0. Completes with an empty
-     * response when the operating system has taken the request: whether it arrives is not known.
+     * Like {@link #send}, but for a request that has no response, such as Produce with acks=0. The future completes
+     * with an empty response once the request has been written to the socket, which does not guarantee delivery.
      */
     public CompletableFuture<ApiMessage> sendUnanswered(
             short apiKey, short version, ApiMessage request, Duration timeout) {
@@ -145,8 +146,8 @@ public final class ProtocolClient implements AutoCloseable {
     }
 
     /**
-     * As {@link #send}, but records and other zero-copy bytes in the response are views of the frame that was received, so
-     * that they reach their reader without a copy: release it when they are done with.
+     * Like {@link #send}, but records and other zero-copy bytes in the response are views of the received frame. The
+     * caller must release the response.
      */
     public CompletableFuture<LeasedResponse> sendLeased(
             short apiKey, short version, ApiMessage request, Duration timeout) {
@@ -157,12 +158,12 @@ public final class ProtocolClient implements AutoCloseable {
         return connection.isOpen();
     }
 
-    /** Runs the action once when the connection ends, on its event loop; at once if it has ended. */
+    /** Runs the action once on the event loop when the connection closes, or immediately if it is already closed. */
     public void onClose(Runnable action) {
         connection.onClose(action);
     }
 
-    /** Closes without waiting; requests in flight fail. */
+    /** Closes the connection without blocking, and fails in-flight requests. */
     @Override
     public void close() {
         connection.close();

@@ -31,18 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One listener: accepts connections, turns frames into requests, and sends the answers in the order of the requests.
+ * One listener. It accepts connections, decodes frames into requests, and sends the responses in request order.
  *
- * <p>Thread-safe. Each connection belongs to one event loop of the group, which the caller owns and ends.
+ * <p>Thread-safe. Each connection belongs to one event loop of a group that the caller owns and shuts down.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 public final class ProtocolServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ProtocolServer.class);
 
-    /** So that thousands may come while an event loop is busy; the system may have a lower limit. */
+    /** Lets thousands of clients connect while an event loop is busy. The operating system may impose a lower limit. */
     private static final int ACCEPT_BACKLOG = 4096;
 
-    /** Connections that one look for idle ones takes in. */
+    /** The number of connections that one step of the idle scan checks. */
     private static final int LOOKED_AT_ONCE = 500;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -68,10 +68,10 @@ public final class ProtocolServer implements AutoCloseable {
     }
 
     /**
-     * Binds and starts to accept. Blocks until bound: not for event loops.
+     * Binds and starts accepting connections. Blocks until bound, so it must not be called on an event loop.
      *
-     * @param group NIO event loops, shared by acceptor and connections
-     * @throws IOException when the address cannot be bound, with host and port in the message
+     * @param group the NIO event loops for both the acceptor and the connections
+     * @throws IOException if the address cannot be bound; the message names the host and port
      */
     public static ProtocolServer bind(
             ServerConfig config,
@@ -114,31 +114,31 @@ public final class ProtocolServer implements AutoCloseable {
         sweep = group.next().scheduleWithFixedDelay(this::closeIdle, periodNs, periodNs, TimeUnit.NANOSECONDS);
     }
 
-    /** The bound address, with the port that was picked if 0 was asked for. */
+    /** Returns the bound address, including the assigned port if port 0 was requested. */
     public InetSocketAddress localAddress() {
         return (InetSocketAddress) acceptor.localAddress();
     }
 
-    /** Connections open now. */
+    /** Returns the number of open connections. */
     public int connectionCount() {
         return connections.size();
     }
 
-    /** Clients whose TLS handshake has yet to begin, since others came before. */
+    /** Returns the number of clients that are queued for their TLS handshake. */
     public int handshakesWaiting() {
         return handshakes.waiting();
     }
 
     /**
-     * Stops to accept and to read, lets requests in flight be answered and their answers go out (5 s at most), then
-     * closes all connections. Blocks: not for event loops. A second call does nothing.
+     * Stops accepting and reading, waits up to 5 s for the responses to in-flight requests to be sent, and closes all
+     * connections. Blocks, so it must not be called on an event loop. Further calls have no effect.
      */
     @Override
     public void close() {
         close(CLOSE_TIMEOUT);
     }
 
-    /** The same with another limit on the wait for answers. */
+    /** Like {@link #close()}, with the given timeout for the responses. */
     public void close(Duration timeout) {
         if (!closed.compareAndSet(false, true)) {
             return;
@@ -161,7 +161,7 @@ public final class ProtocolServer implements AutoCloseable {
         closeIdle(connections.iterator());
     }
 
-    /** Looks at a part of them, and at the others soon: the event loop has clients to serve. */
+    /** Checks one batch of connections and schedules the rest, so that the event loop keeps serving clients. */
     private void closeIdle(Iterator<Channel> rest) {
         long nowNs = System.nanoTime();
         for (int i = 0; i < LOOKED_AT_ONCE && rest.hasNext(); i++) {
@@ -179,21 +179,21 @@ public final class ProtocolServer implements AutoCloseable {
         try {
             channel.eventLoop().execute(action);
         } catch (RejectedExecutionException e) {
-            log.debug("event loop has ended channel={}", channel);
+            log.debug("event loop has shut down channel={}", channel);
         }
     }
 
-    /** Empty when the channel was closed in the meantime: it has no handlers any more. */
+    /** Returns empty if the channel has been closed and its handlers removed. */
     private static Optional<ServerConnection> connectionOf(Channel channel) {
         return Optional.ofNullable(channel.pipeline().get(ServerConnection.class));
     }
 
-    /** Sets up accepted connections, or refuses them. */
+    /** Initializes or rejects accepted connections. */
     private final class Initializer extends ChannelInitializer<SocketChannel> {
         @Override
         protected void initChannel(SocketChannel channel) {
             InetSocketAddress peer = channel.remoteAddress();
-            if (peer == null) { // it has gone already
+            if (peer == null) { // the peer has already disconnected
                 channel.close();
                 return;
             }
@@ -221,7 +221,7 @@ public final class ProtocolServer implements AutoCloseable {
             }
             channel.pipeline().addLast(connection);
             connections.add(channel);
-            if (closed.get()) { // too late for close() to have seen it
+            if (closed.get()) { // close() may have missed this connection
                 channel.close();
             }
         }
@@ -231,7 +231,7 @@ public final class ProtocolServer implements AutoCloseable {
             long warnedNs = refusalWarnedNs.get();
             if (nowNs - warnedNs > REFUSAL_WARNING_NS && refusalWarnedNs.compareAndSet(warnedNs, nowNs)) {
                 log.warn(
-                        "connections refused, limit reached listener={} limit={} from={}",
+                        "connections rejected, limit reached listener={} limit={} from={}",
                         config.listener(),
                         config.connections().limits().total(),
                         peer.getAddress());

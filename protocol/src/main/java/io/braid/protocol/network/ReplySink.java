@@ -2,22 +2,25 @@ package io.braid.protocol.network;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Where the answer to a request goes: its connection, or the caller of a request that never saw a socket. */
+/** The destination of a response: the request's connection, or an in-process caller. */
 public interface ReplySink {
-    /** Takes the response over, with the records it holds. Any thread. */
+    /** Takes ownership of the response and its records. May be called on any thread. */
     void reply(RequestContext request, ApiMessage response);
 
-    /** The request is done and has no answer (acks=0). Any thread. */
+    /** Completes a request that has no response (acks=0). May be called on any thread. */
     void replyNothing(RequestContext request);
 
-    /** Further requests of the connection are to wait, though this one is not answered yet. On its event loop. */
+    /** Pauses further requests on the connection before this one has completed. Must be called on its event loop. */
     default void mute(int ms) {}
 
-    /** Whether the connection holds shared request memory of which its user has little left. On its event loop. */
+    /**
+     * Returns whether the connection holds shared request memory of which its user has little left. Must be called on
+     * its event loop.
+     */
     default boolean isMemoryScarce() {
         return false;
     }
 
-    /** The request cannot be answered: its connection must end. Any thread. */
+    /** Closes the connection instead of responding. May be called on any thread. */
     void close(RequestContext request, String reason);
 }

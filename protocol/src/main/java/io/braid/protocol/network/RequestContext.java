@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and the way to answer it. It owns the frame's buffer until it is answered.
+ * One request and the means to respond to it. It owns the frame's buffer until the request completes.
  *
- * <p>Getters may be called on any thread. Exactly one of {@link #reply}, {@link #replyNothing} and {@link #close} must be
- * called once, on any thread; a second call is an error of the handler and throws.
+ * <p>Getters may be called on any thread. The handler must call exactly one of {@link #reply}, {@link #replyNothing}
+ * and {@link #close}, once, on any thread. A second call throws.
  */
 public final class RequestContext {
     private static final Logger LOG = LoggerFactory.getLogger(RequestContext.class);
@@ -33,8 +33,8 @@ public final class RequestContext {
     private final FrameLease frame;
     private final boolean forwarded;
     private volatile long answeredNs;
-    private volatile Object outcome; // null until answered
-    private volatile Consumer<ApiMessage> onAnswer; // null if nobody wants to know
+    private volatile Object outcome; // null until the request completes
+    private volatile Consumer<ApiMessage> onAnswer; // null if there is no callback
     private volatile int muteMs;
     private volatile ResponseGuard guard; // null if the response is not accounted for
     private int heapBytes; // owned by the event loop
@@ -51,9 +51,9 @@ public final class RequestContext {
     }
 
     /**
-     * A request that did not come from a socket of ours, for in-process callers and tests.
+     * Creates a request that did not arrive on a socket, for in-process callers and tests.
      *
-     * @param sink gets the answer, on the thread that answers
+     * @param sink receives the response on the responding thread
      */
     public RequestContext(
             ConnectionState connection,
@@ -65,7 +65,11 @@ public final class RequestContext {
         this(connection, apiKey, apiVersion, clientId, body, 0, sink);
     }
 
-    /** @param sizeBytes what it counts for */
+    /**
+     * Creates an in-process request with a nominal size.
+     *
+     * @param sizeBytes the size to account for
+     */
     public RequestContext(
             ConnectionState connection,
             short apiKey,
@@ -89,10 +93,11 @@ public final class RequestContext {
     }
 
     /**
-     * A request that came within another one: for a client whose connection is elsewhere, or a part of what it asked.
+     * Creates a request that is nested in another one, because it was forwarded for a remote client or is part of a
+     * larger request.
      *
-     * @param body valid until the request is answered
-     * @param sizeBytes what it counts for
+     * @param body valid until the request completes
+     * @param sizeBytes the size to account for
      */
     public static RequestContext within(
             RequestContext outer,
@@ -163,7 +168,7 @@ public final class RequestContext {
         this.frame = frame;
     }
 
-    /** Whether the request came {@link #within} another one. */
+    /** Returns whether the request was created by {@link #within}. */
     public boolean isForwarded() {
         return forwarded;
     }
@@ -180,7 +185,7 @@ public final class RequestContext {
         return correlationId;
     }
 
-    /** Empty when the client sent none. */
+    /** Returns the client id, which is empty if the client sent none. */
     public String clientId() {
         return clientId;
     }
@@ -197,12 +202,12 @@ public final class RequestContext {
         return connection.remoteAddress();
     }
 
-    /** {@link System#nanoTime} when the frame was complete. */
+    /** Returns the {@link System#nanoTime} at which the frame was completely received. */
     public long receivedNs() {
         return receivedNs;
     }
 
-    /** Size of the frame without its length field. */
+    /** Returns the size of the frame, excluding its length field. */
     public int sizeBytes() {
         return sizeBytes;
     }
@@ -212,16 +217,16 @@ public final class RequestContext {
     }
 
     /**
-     * The request, of the class that the key and version say. Records in it are views of the frame's buffer: valid until
-     * the request is answered, and writable in place.
+     * Returns the request, whose class depends on the key. Its records are views of the frame's buffer: they are valid
+     * until the request completes, and may be modified in place.
      */
     public ApiMessage body() {
         return body;
     }
 
     /**
-     * Has the action look at the answer just before it is given, on the thread that gives it; it gets null for a request
-     * without one. For whoever hands the request on, before that.
+     * Registers an action that receives the response just before it is sent, on the responding thread. It receives null
+     * if there is no response. Call this before passing the request on.
      */
     public void beforeAnswer(Consumer<ApiMessage> action) {
         Consumer<ApiMessage> others = onAnswer;
@@ -229,19 +234,19 @@ public final class RequestContext {
     }
 
     /**
-     * Lets the connection's further requests wait from now on, where it is known here; this one may be answered at once. On the event loop
-     * of the connection.
+     * Pauses the connection's further requests immediately, if the connection is local. This request can still complete
+     * without delay. Must be called on the connection's event loop.
      */
     public void muteNow(int ms) {
         sink.mute(ms);
     }
 
-    /** Lets the connection's further requests wait once this one's answer is sent. To be called before it is answered. */
+    /** Pauses the connection's further requests once this response has been sent. Must be called before responding. */
     public void muteAfterAnswer(int ms) {
         muteMs = ms;
     }
 
-    /** How long the connection's further requests have to wait. */
+    /** Returns how long the connection is paused after this response. */
     public int muteMs() {
         return muteMs;
     }
@@ -256,14 +261,14 @@ public final class RequestContext {
     }
 
     /**
-     * Whether this request should be answered soon instead of waiting for an event, because its user's other requests need the memory. On the
-     * event loop of the connection.
+     * Returns whether this request should complete soon instead of waiting for an event, because its user's other
+     * requests need the memory. Must be called on the connection's event loop.
      */
     public boolean isMemoryScarce() {
         return sink.isMemoryScarce();
     }
 
-    /** The estimated heap of the decoded request. */
+    /** Returns the estimated heap usage of the decoded request. */
     int heapBytes() {
         return heapBytes;
     }
@@ -286,8 +291,8 @@ public final class RequestContext {
     }
 
     /**
-     * Answers. Releases the frame and takes over the response, with any FetchedRecords in it; responses leave in the
-     * order of the requests. When the connection is gone the response is dropped.
+     * Sends the response. This releases the frame and takes ownership of the response, including any FetchedRecords.
+     * Responses are sent in request order, and are dropped if the connection is closed.
      */
     public void reply(ApiMessage response) {
         Objects.requireNonNull(response, "response");
@@ -301,14 +306,14 @@ public final class RequestContext {
         sink.reply(this, admitted);
     }
 
-    /** Finishes a request that gets no answer (Produce with acks=0). */
+    /** Completes a request that has no response (Produce with acks=0). */
     public void replyNothing() {
         aboutToAnswer(null);
         answer(NO_RESPONSE);
         sink.replyNothing(this);
     }
 
-    /** Ends the connection with one log line; nothing more is sent on it. */
+    /** Closes the connection and logs the reason. Nothing more is sent on it. */
     public void close(String reason) {
         answer(new Ending(reason));
         sink.close(this, reason);
@@ -339,7 +344,7 @@ public final class RequestContext {
     private void answer(Object result) {
         answeredNs = System.nanoTime();
         if (!OUTCOME.compareAndSet(this, null, result)) {
-            throw new IllegalStateException("request of key " + apiKey + " was answered twice on " + connection);
+            throw new IllegalStateException("request with key " + apiKey + " was completed twice on " + connection);
         }
         frame.release();
         if (!(sink instanceof ServerConnection)) { // a connection holds the response until it is encoded
@@ -347,14 +352,14 @@ public final class RequestContext {
         }
     }
 
-    /** The outcome of a request whose connection is to end instead of an answer. */
+    /** The outcome of a request that closes its connection instead of responding. */
     record Ending(String reason) {}
 
     boolean answered() {
         return outcome != null;
     }
 
-    /** The response, {@link #NO_RESPONSE}, or an {@link Ending}; null while there is none. */
+    /** Returns the response, {@link #NO_RESPONSE} or an {@link Ending}, or null if the request has not completed. */
     Object outcome() {
         return outcome;
     }

@@ -1,13 +1,13 @@
 package io.braid.protocol.network;
 
-/** Where decoded requests go. */
+/** Handles decoded requests. */
 @FunctionalInterface
 public interface RequestHandler {
     /**
-     * Takes one request and sees to it that it is answered once, now or later, on any thread.
+     * Handles one request. The handler must complete it exactly once, immediately or later, on any thread.
      *
-     * <p>Called on the connection's event loop and must not block. Requests of one connection come in the order in which
-     * they were sent. An exception closes the connection if the request was not answered.
+     * <p>Called on the connection's event loop, and must not block. The requests of a connection arrive in the order in
+     * which they were sent. An exception closes the connection unless the request has already completed.
      */
     void handle(RequestContext request);
 }

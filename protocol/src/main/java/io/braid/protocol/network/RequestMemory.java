@@ -15,7 +15,7 @@ final class RequestMemory implements HeapMeter {
     private long frameBytes; // of decoded requests
     private int incomingFrameBytes; // of the frame that is being received or waits to be decoded
     private long heapBytes; // of decoded requests
-    private long decodingBytes; // of the request that is being decoded, or how far its last attempt came
+    private long decodingBytes; // of the request being decoded, or as much as its last attempt needed
 
     RequestMemory(ClientBudgets budgets, ConnectionState connection) {
         this.frames = new ConnectionShare(budgets.frames(), connection, FREE_FRAME_BYTES);
@@ -32,7 +32,10 @@ final class RequestMemory implements HeapMeter {
         return true;
     }
 
-    /** Starts to decode the frame. After a failed attempt, returns false until there is room for all that the attempt needed. */
+    /**
+     * Starts decoding the frame. After a failed attempt, returns false until there is room for all that the attempt
+     * needed.
+     */
     boolean tryDecode() {
         if (!heap.tryGrowTo(heapBytes + decodingBytes)) {
             return false;
@@ -50,7 +53,7 @@ final class RequestMemory implements HeapMeter {
         }
     }
 
-    /** Whether the request whose decoding failed would not fit even if nobody held anything. */
+    /** Returns whether the request whose decoding failed would not fit even in an empty budget. */
     boolean isTooLarge() {
         return decodingBytes > Math.min(Integer.MAX_VALUE, heap.maxBytes());
     }

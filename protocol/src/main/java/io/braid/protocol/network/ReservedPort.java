@@ -6,8 +6,8 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 
 /**
- * Keeps an address for a listener that does not listen yet: nobody else can have it, and who connects to it is refused. The socket is bound
- * and never connected. Thread-safe.
+ * Reserves an address for a listener that has not started yet. No other socket can bind it, and connections to it are
+ * refused, because the socket is bound but not listening. Thread-safe.
  */
 public final class ReservedPort implements AutoCloseable {
     private final SocketChannel socket;
@@ -23,17 +23,16 @@ public final class ReservedPort implements AutoCloseable {
     }
 
     /**
-     * Takes an address.
+     * Reserves an address.
      *
-     * @param address port 0 picks a free one
-     * @throws IOException somebody else has it, or it cannot be had here
+     * @param address port 0 selects a free port
+     * @throws IOException if the address is in use or cannot be bound on this machine
      */
     public static ReservedPort of(InetSocketAddress address) throws IOException {
         try {
             return of(address, false);
         } catch (IOException e) {
-            // Connections of a process that has ended may be left: they stand in the way of a socket that shares with
-            // nobody.
+            // Lingering connections of an exited process prevent binding without SO_REUSEADDR.
             return of(address, true);
         }
     }
@@ -49,18 +48,18 @@ public final class ReservedPort implements AutoCloseable {
         }
     }
 
-    /** The port, the one that was picked if 0 was asked for. */
+    /** Returns the port, which is the assigned one if port 0 was requested. */
     public int port() throws IOException {
         return ((InetSocketAddress) socket.getLocalAddress()).getPort();
     }
 
-    /** Lets a listener bind the address, and keeps it no longer. */
+    /** Lets a listener bind the address, and releases the reservation. */
     public <T> T handOver(Binding<T> listener) throws IOException {
         try (this) {
             socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             return listener.bind();
         } catch (IOException e) {
-            return listener.bind(); // not every system lets one listen where another socket is bound
+            return listener.bind(); // some systems allow listening only after the reservation is closed
         }
     }
 

@@ -5,21 +5,23 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Where a server listens, and its limits.
+ * The address and limits of a server.
  *
- * @param listener name, which every request carries
- * @param host address to bind, empty for all interfaces
- * @param port 0 picks a free one
- * @param maxFrameBytes largest request that may hold records (Kafka's socket.request.max.bytes)
- * @param maxPlainFrameBytes largest request of any other kind: decoded it takes many times its size on the heap
- * @param connections more are closed at once; servers of this process may share it
- * @param idleTimeout a connection without traffic and without a request in flight is closed after this
- * @param frameTimeout a connection whose frame is incomplete and makes no progress is closed after this
- * @param maxInFlightRequests per connection; it is not read while it has as many
- * @param maxInFlightBytes requests held by one connection; it is not read while it holds more
- * @param maxUnsentBytes responses that wait for the peer; the connection is not read while there are more
- * @param inFlightBytes the cap on bytes of requests that servers of this process share
- * @param security what is asked of those who connect
+ * @param listener the listener name, which every request carries
+ * @param host the address to bind, or empty for all interfaces
+ * @param port the port, or 0 to select a free one
+ * @param maxFrameBytes the maximum size of a request with records (Kafka's socket.request.max.bytes)
+ * @param maxPlainFrameBytes the maximum size of other requests, which take many times their size on the heap once
+ *     decoded
+ * @param connections the connection limits, which servers in this process may share; excess connections are closed
+ *     immediately
+ * @param idleTimeout the time after which a connection without traffic or in-flight requests is closed
+ * @param frameTimeout the time after which a connection that makes no progress on an incomplete frame is closed
+ * @param maxInFlightRequests the number of in-flight requests at which a connection is no longer read
+ * @param maxInFlightBytes the size of in-flight requests at which a connection is no longer read
+ * @param maxUnsentBytes the size of unsent responses at which a connection is no longer read
+ * @param inFlightBytes the limit on in-flight request bytes that servers in this process share
+ * @param security the TLS and authentication requirements
  * @param budgets the memory that client connections share, and each user's part of it
  */
 public record ServerConfig(
@@ -51,7 +53,7 @@ public record ServerConfig(
         Objects.requireNonNull(budgets, "budgets");
     }
 
-    /** A listener with default limits. */
+    /** Returns the settings of a listener with default limits. */
     public static ServerConfig of(String listener, String host, int port) {
         return new ServerConfig(
                 listener,
@@ -128,7 +130,7 @@ public record ServerConfig(
                 budgets);
     }
 
-    /** Caps on one connection, and the one that servers share. */
+    /** Returns a copy with the given per-connection limits and shared limit. */
     public ServerConfig withInFlight(
             int maxInFlightRequests, long maxInFlightBytes, int maxUnsentBytes, InFlightBytes inFlightBytes) {
         return new ServerConfig(

@@ -33,21 +33,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One accepted connection: frames in, requests to the handler, responses out in the order of the requests.
+ * One accepted connection. It reads frames, passes requests to the handler, and writes the responses in request order.
  *
- * <p>Owned by its event loop; {@link ReplySink} may be called on any thread. Requests stand in a queue until their
- * response is written. A reply from another thread only leaves its response in the request and, if no such task waits
- * already, asks the event loop to write what is ready: replies that come together go out with one flush.
+ * <p>Owned by its event loop; the {@link ReplySink} methods may be called on any thread. Requests stay queued until
+ * their response is written. A reply from another thread stores the response in its request and schedules a write task
+ * unless one is pending, so concurrent replies share one flush.
  *
- * <p>The connection is not read while it has too many requests or bytes in flight, while its peer does not take its
- * responses, or while all connections together hold too much. If one of the {@link ClientBudgets} has no room, the frame, its decoding
- * or the response waits, and the connection retries periodically.
+ * <p>Reading pauses while the connection has too many requests or bytes in flight, while the peer is not reading its
+ * responses, and while the connection is waiting for memory (see {@link MemoryWaits}).
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 final class ServerConnection extends ChannelInboundHandlerAdapter implements FrameReader.Handler, ReplySink {
     private static final Logger log = LoggerFactory.getLogger(ServerConnection.class);
 
-    /** A decoded request of up to this size that no longer needs its frame is not counted as bytes in flight. */
+    /** A decoded request up to this size does not count as in-flight bytes if it no longer needs its frame. */
     private static final int SMALL_REQUEST_BYTES = 4 << 10;
 
     private static final int BUDGET_RETRY_MS = 20;
@@ -68,15 +67,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private final IntPredicate roomForResponse = this::chargeResponse;
     private final ArrayDeque<RequestContext> requests = new ArrayDeque<>(4);
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
-    /** Answers to requests whose answers need not wait for others. */
+    /** Completed requests whose responses may be sent out of order. */
     private final Queue<RequestContext> looseAnswers = new ConcurrentLinkedQueue<>();
 
-    private int looseRequests; // whose answers are not written yet
+    private int looseRequests; // out-of-order requests whose responses have not been written
 
     private final Arrival arrival;
 
     private ChannelHandlerContext context;
-    /** Made of a message of a login that came without a request, and is answered so; null if none is under way. */
+    /** The pending request that wraps a raw SASL token and needs a raw response, or null. */
     private RequestContext bareLogin;
 
     private UndecodedFrame undecoded; // null if there is none
@@ -88,11 +87,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private boolean unflushed;
     private boolean paused;
     private boolean waitsForMemory;
-    private long mutedUntilNs = System.nanoTime(); // of a client that has used more than its quota
-    private boolean closing; // no more requests are taken
+    private long mutedUntilNs = System.nanoTime(); // set when the client exceeds its quota
+    private boolean closing; // no more requests are accepted
     private boolean closed;
     private volatile long lastActivityNs = System.nanoTime();
-    private volatile boolean insideFrame; // as the reader said last
+    private volatile boolean insideFrame; // the reader's last state, for other threads
 
     ServerConnection(
             ConnectionState state,
@@ -138,7 +137,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         if (event == HandshakeTurn.AWAITED) {
             arrival.await(Arrival.Step.TURN, System.nanoTime());
         } else if (event == HandshakeTurn.CAME) {
-            lastActivityNs = System.nanoTime(); // it was not the peer who was silent
+            lastActivityNs = System.nanoTime(); // the delay was not the peer's fault
             arrival.await(Arrival.Step.HANDSHAKE, lastActivityNs);
         } else if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess()) {
             arrival.await(afterTls(), System.nanoTime());
@@ -190,8 +189,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             return true;
         }
         onViolation(ForeignProtocol.of(frameBytes)
-                .orElseGet(() -> "frame of " + frameBytes + " bytes, allowed are 1 to " + maxBytes
-                        + (state.loggedIn() ? "" : " before a login")));
+                .orElseGet(() -> "invalid frame size of " + frameBytes + " bytes; must be 1 to " + maxBytes + (state.loggedIn() ? "" : " before authentication")));
         return false;
     }
 
@@ -210,7 +208,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         boolean ready = !closing
                 && !waitsForBudget
                 && !muted()
-                && (state.loggedIn() || requests.isEmpty()) // each step of a login says what may come next
+                && (state.loggedIn() || requests.isEmpty()) // each authentication step determines what may follow
                 && requests.size() < config.maxInFlightRequests()
                 && inFlightBytes < config.maxInFlightBytes()
                 && writable()
@@ -273,7 +271,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         Optional<Api> api = catalog.api(ApiKeys.SASL_AUTHENTICATE.id);
         if (api.isEmpty()) {
             config.inFlightBytes().release(chargedBytes);
-            onViolation("a login on a listener that has none");
+            onViolation("authentication attempt on a listener without SASL");
             return;
         }
         DecodedRequest request = LoginMessages.asRequest(api.get(), buffer, index, length);
@@ -287,7 +285,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     private FrameLease lease(DecodedRequest request, ByteBuf buffer, int length, int chargedBytes) {
-        if (request.api().answeredInAnyOrder()) { // counted by whoever serves it
+        if (request.api().answeredInAnyOrder()) { // its handler accounts for it
             config.inFlightBytes().release(chargedBytes);
             return request.viewsFrame() ? new FrameLease(buffer.retain(), 0, null) : FrameLease.NONE;
         }
@@ -321,7 +319,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         return System.nanoTime() - mutedUntilNs < 0;
     }
 
-    /** Takes no further request for a while; what is under way is answered. */
+    /** Pauses reading for the given time. In-flight requests still get their responses. */
     @Override
     public void mute(int ms) {
         long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
@@ -362,7 +360,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     @Override
     public void onMemory(Runnable goOn) {
         later(() -> {
-            lastActivityNs = System.nanoTime(); // it was not the peer who was silent
+            lastActivityNs = System.nanoTime(); // the delay was not the peer's fault
             goOn.run();
             continueReading();
         });
@@ -443,7 +441,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    // ---- answering
+    // ---- responding
 
     @Override
     public void reply(RequestContext request, ApiMessage response) {
@@ -480,7 +478,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         } else if (writeScheduled.compareAndSet(false, true)) {
             try {
                 context.executor().execute(this::writeScheduled);
-            } catch (RejectedExecutionException e) { // the event loop has ended, and the connection with it
+            } catch (RejectedExecutionException e) { // the event loop has shut down, which closed the connection
                 discard(request);
             }
         }
@@ -495,7 +493,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         writeReady();
     }
 
-    /** Writes the responses that are ready, up to the first request that is not answered. */
+    /** Writes the ready responses, up to the first incomplete request. */
     private void writeReady() {
         if (closed) {
             discardAnswered();
@@ -508,7 +506,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         RequestContext head = requests.peek();
         while (head != null && head.answered() && context.channel().isWritable() && !responseStillWaits()) {
             if (head.outcome() instanceof RequestContext.Ending ending) {
-                onViolation(ending.reason()); // nothing that comes behind it may be sent
+                onViolation(ending.reason()); // later responses must not be sent
                 return;
             }
             requests.poll();
@@ -531,7 +529,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    /** Whether all that was asked is answered. */
+    /** Returns whether all responses have been written. */
     private boolean idle() {
         return requests.isEmpty() && looseRequests == 0;
     }
@@ -628,7 +626,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    // ---- ending
+    // ---- closing
 
     @Override
     public void onViolation(String reason) {
@@ -642,7 +640,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         context.close();
     }
 
-    /** Takes no more requests, and closes when those in flight are answered. On the event loop. */
+    /**
+     * Stops accepting requests, and closes the connection once the in-flight ones have their responses. Must be called
+     * on the event loop.
+     */
     void closeGracefully() {
         if (!closing) {
             closing = true;
@@ -659,7 +660,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Whether {@link #closeIfIdle} may find something: not with thousands that are merely open. Any thread. */
+    /**
+     * Returns whether {@link #closeIfIdle} could close this connection, so that the scan can skip thousands of healthy
+     * ones. May be called on any thread.
+     */
     boolean mayBeOverdue(long nowNs) {
         long idleNs = nowNs - lastActivityNs;
         long frameNs = config.frameTimeout().toNanos();
@@ -669,7 +673,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
                 || arrival.isLate(frameNs, nowNs);
     }
 
-    /** Closes the connection if it is idle, or stuck in the middle of a frame. On the event loop. */
+    /** Closes the connection if it is idle or has stalled. Must be called on the event loop. */
     void closeIfIdle(long nowNs) {
         long idleNs = nowNs - lastActivityNs;
         boolean stuck = reader.insideFrame()
@@ -710,13 +714,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ignored, Throwable cause) {
-        if (cause instanceof IOException) { // the peer went away, or a file to send was not as long as it had been
+        if (cause instanceof IOException) { // the peer disconnected, or a file being sent was truncated
             log.debug("connection failed {}", state, cause);
-        } else if (cause.getCause() instanceof NotSslRecordException) { // its message has all that came, in hexadecimal
-            log.warn("connection refused {} reason=\"no TLS, which this listener needs\"", state);
+        } else if (cause.getCause() instanceof NotSslRecordException) { // its message contains a hex dump of the input
+            log.warn("connection rejected {} reason=\"no TLS, which this listener requires\"", state);
         } else if (cause.getCause() instanceof SSLException) {
             log.warn(
-                    "connection refused {} reason=\"{}\"",
+                    "connection rejected {} reason=\"{}\"",
                     state,
                     cause.getCause().getMessage());
         } else {
@@ -746,12 +750,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    /** Runs the action on the event loop, never within the caller. */
+    /** Runs the action on the event loop, never within this call. */
     private void later(Runnable action) {
         try {
             context.executor().execute(action);
         } catch (RejectedExecutionException e) {
-            log.debug("event loop has ended {}", state);
+            log.debug("event loop has shut down {}", state);
         }
     }
 }

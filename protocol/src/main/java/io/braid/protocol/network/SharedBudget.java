@@ -14,7 +14,7 @@ public final class SharedBudget {
     /** The percentage of the capacity left by other users that one user may hold. */
     public static final int USER_PERCENT = 75;
 
-    /** The same for all connections that have not authenticated yet, together. */
+    /** The corresponding percentage for all unauthenticated connections together. */
     public static final int UNAUTHENTICATED_PERCENT = 10;
 
     /** Grants everything and counts nothing. */
@@ -36,6 +36,8 @@ public final class SharedBudget {
     private long rejections;
 
     /**
+     * Creates a budget.
+     *
      * @param setting the broker key that sets the capacity, for messages
      * @param perUser false if all clients are the same anonymous user, who then gets the entire capacity
      */
@@ -58,7 +60,7 @@ public final class SharedBudget {
         return capacity == Long.MAX_VALUE;
     }
 
-    /** The most that the user can ever hold. */
+    /** Returns the most that the user can ever hold. */
     public long maxOf(Principal user) {
         return shareOf(user, capacity);
     }
@@ -88,7 +90,7 @@ public final class SharedBudget {
         }
     }
 
-    /** Returns an amount that the user has taken. */
+    /** Releases an amount that the user has taken. */
     public void release(Principal user, long amount) {
         if (isUnlimited() || amount == 0) {
             return;
@@ -99,7 +101,7 @@ public final class SharedBudget {
         }
     }
 
-    /** Whether the user holds more than half of what the user can get now. */
+    /** Returns whether the user holds more than half of the current limit for that user. */
     public synchronized boolean isScarceFor(Principal user) {
         long own = heldBy(user)[0];
         return own > shareOf(user, capacity - (used - own)) / 2;
@@ -109,7 +111,9 @@ public final class SharedBudget {
         return used;
     }
 
-    /** Counts the calls of {@link #tryTake} that failed: it increases while anybody waits for this budget. */
+    /**
+     * Returns the number of failed {@link #tryTake} calls, which increases while any connection waits for this budget.
+     */
     synchronized long rejections() {
         return rejections;
     }

@@ -12,28 +12,28 @@ import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Hands what a connection sends to its TLS a slice at a time, each when the socket has taken the one before.
+ * Passes outgoing data to TLS one slice at a time, each after the socket has accepted the previous one.
  *
- * <p>Netty's handler encrypts all that it has before it sends any of it. An answer of 50 MB would be in memory twice, hold up the event loop,
- * and keep its reader waiting for the first byte. This way files are read as the peer takes them, a slice stays in the processor's caches from
- * the file to the socket, and the peer decrypts while this side encrypts.
+ * <p>Netty's handler encrypts all pending data before it sends any. A 50 MB response would be in memory twice, stall
+ * the event loop, and delay its first byte. With slices, files are read at the peer's pace, each slice stays in the CPU
+ * cache from file to socket, and the peer decrypts while this side encrypts.
  *
- * <p>What waits here counts for the channel's watermarks. Owned by the event loop.
+ * <p>Data queued here counts toward the channel's watermarks. Owned by the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failures of a channel come to exceptionCaught and channelInactive
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 final class TlsSender extends ChannelOutboundHandlerAdapter {
-    /** Eight records of TLS. */
+    /** Eight TLS records. */
     static final int SLICE_BYTES = 128 << 10;
 
-    /** After so many the other connections of the event loop have their turn. */
+    /** The number of slices after which the sender yields to the event loop's other connections. */
     private static final int SLICES_A_TURN = 4;
 
     private ChannelHandlerContext context;
-    /** Null while nothing waits, as with most connections at most times. */
+    /** Null while nothing is queued, which is the common case. */
     private PendingWriteQueue waiting;
-    /** Handed on since the last flush. */
+    /** The bytes passed on since the last flush. */
     private int sliceBytes;
-    /** Whether what waits is being sent, or will be without another flush. */
+    /** Whether the queue is being sent, or will be without another flush. */
     private boolean sending;
 
     @Override
@@ -68,7 +68,7 @@ final class TlsSender extends ChannelOutboundHandlerAdapter {
         for (int slices = 0; slices < SLICES_A_TURN; slices++) {
             try {
                 fillSlice();
-            } catch (IOException | OutOfMemoryError e) { // the length of the frame was announced
+            } catch (IOException | OutOfMemoryError e) { // the frame's length has already been sent
                 context.fireExceptionCaught(e);
                 context.close();
                 return;
@@ -89,7 +89,10 @@ final class TlsSender extends ChannelOutboundHandlerAdapter {
         goOn(true);
     }
 
-    /** In the next pass of the event loop: Netty runs tasks that are merely submitted many in a row. */
+    /**
+     * Continues in the next iteration of the event loop. The task is scheduled because Netty runs many submitted tasks
+     * in a row.
+     */
     private void goOn(boolean taken) {
         if (taken) {
             context.executor().schedule(this::send, 0, TimeUnit.NANOSECONDS);
@@ -122,7 +125,7 @@ final class TlsSender extends ChannelOutboundHandlerAdapter {
         context.flush();
     }
 
-    /** The connection has ended. */
+    /** Called when the connection has closed. */
     @Override
     public void handlerRemoved(ChannelHandlerContext ignored) {
         if (waiting != null) {

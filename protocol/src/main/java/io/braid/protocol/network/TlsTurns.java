@@ -9,24 +9,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * TLS for the connections of one listener, whose handshakes take turns on each event loop: see {@link HandshakeLine}. Listeners have
- * lines of their own, so that a crowd at one of them holds up nobody at another. Thread-safe.
+ * Provides TLS for the connections of one listener, and queues their handshakes on each event loop; see
+ * {@link HandshakeLine}. Each listener has its own queues, so a burst of connections on one does not delay another.
+ * Thread-safe.
  */
 public final class TlsTurns {
     private final Map<EventExecutor, HandshakeLine> lines = new ConcurrentHashMap<>();
 
     /**
-     * TLS for a new connection. The handlers behind it get {@link HandshakeTurn} as events, and have to close the connection when its client
-     * takes too long.
+     * Returns the TLS handler for a new connection. The following handlers receive {@link HandshakeTurn} events, and
+     * must close the connection if its client is too slow.
      *
-     * @param loop of the connection
-     * @param contexts asked when the turn comes
+     * @param loop the connection's event loop
+     * @param contexts called when the handshake starts
      */
     public ChannelHandler handler(EventExecutor loop, Supplier<SslContext> contexts) {
         return new HandshakeGate(lines.computeIfAbsent(loop, TlsTurns::lineOf), contexts);
     }
 
-    /** Netty takes up what is scheduled once in each pass, where tasks that are merely submitted run many in a row. */
+    /** Uses scheduled tasks, which Netty picks up once per iteration, whereas it runs many submitted tasks in a row. */
     private static HandshakeLine lineOf(EventExecutor loop) {
         return new HandshakeLine(
                 (task, delayNs) -> {
@@ -35,7 +36,7 @@ public final class TlsTurns {
                 System::nanoTime);
     }
 
-    /** Clients that wait for their turn; any thread. */
+    /** Returns the number of queued handshakes. May be called on any thread. */
     public int waiting() {
         int all = 0;
         for (HandshakeLine line : lines.values()) {

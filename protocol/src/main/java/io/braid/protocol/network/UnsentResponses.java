@@ -28,8 +28,9 @@ final class UnsentResponses {
     }
 
     /**
-     * Reserves room for the next response. A response beyond the limit is charged the limit, so it is sent when nobody else holds anything:
-     * handlers bound their responses, and a Fetch response must always make progress.
+     * Reserves room for the next response. A response beyond the limit is charged the limit, so it is sent when no
+     * other connection holds any memory: handlers bound their responses, and a Fetch response must always make
+     * progress.
      */
     boolean hasRoom(ChannelHandlerContext context, long bytes) {
         ChannelOutboundBuffer pending = context.channel().unsafe().outboundBuffer();
@@ -75,12 +76,15 @@ final class UnsentResponses {
         }
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     boolean isCharged() {
         return charged;
     }
 
-    /** Whether the peer has not finished a response within the timeout, and others have waited for the budget since the last call. */
+    /**
+     * Returns whether the peer has not finished reading a response within the timeout, and other connections have
+     * waited for the budget since the last call.
+     */
     boolean blocksOthers(long timeoutNs, long nowNs) {
         long before = seenRejections;
         seenRejections = share.budget().rejections();

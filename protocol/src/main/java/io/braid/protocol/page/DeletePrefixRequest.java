@@ -5,8 +5,8 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
 /**
- * Asks a broker to delete the topics whose names begin alike, all but internal ones and those that the caller may not delete. What
- * takes longer than it may is answered with where to go on.
+ * Requests the deletion of all topics with a prefix, except internal topics and those that the caller may not delete.
+ * If the time limit is reached, the response contains a cursor to continue from.
  */
 public final class DeletePrefixRequest extends VendorMessage {
     private String prefix = "";
@@ -18,11 +18,11 @@ public final class DeletePrefixRequest extends VendorMessage {
     }
 
     /**
-     * Asks for the deletion.
+     * Creates a request.
      *
-     * @param prefix not empty
-     * @param after only topics behind that name; "" for all
-     * @param maxMs no further topics are begun with after so long
+     * @param prefix must not be empty
+     * @param after only topics after this name are deleted; empty for all
+     * @param maxMs the time after which no further deletions are started
      */
     public DeletePrefixRequest(String prefix, String after, int maxMs) {
         this();

@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** How far a deletion by prefix is. */
+/** The progress of a deletion by prefix. */
 public final class DeletePrefixResponse extends PageResponse {
     private int deleted;
     private long partitions;
@@ -21,12 +21,12 @@ public final class DeletePrefixResponse extends PageResponse {
     }
 
     /**
-     * What was done.
+     * Creates a successful response.
      *
-     * @param deleted topics that are gone
-     * @param partitions that these had
-     * @param refused topics that stay, because the caller may not delete them
-     * @param next behind which name to go on; "" when all is done
+     * @param deleted the number of deleted topics
+     * @param partitions their total number of partitions
+     * @param refused the number of topics that the caller may not delete
+     * @param next the name to continue after, or empty if the deletion is complete
      */
     public DeletePrefixResponse(int deleted, long partitions, int refused, String next) {
         this();

@@ -6,7 +6,7 @@ import io.braid.protocol.message.ByteWriter;
 /**
  * A member of a group.
  *
- * @param instance "" for a dynamic member
+ * @param instance the instance id, or empty for a dynamic member
  */
 public record GroupMember(String id, String instance, String client, String host) {
     void write(ByteWriter out) {

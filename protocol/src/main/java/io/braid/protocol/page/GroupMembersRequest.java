@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 
-/** Asks the coordinator of a group what the group is like, and for members of it. */
+/** Requests a group's summary and one page of its members from its coordinator. */
 public final class GroupMembersRequest extends VendorMessage {
     private String group = "";
     private int from;
@@ -14,7 +14,11 @@ public final class GroupMembersRequest extends VendorMessage {
         super(PageApis.GROUP_MEMBERS);
     }
 
-    /** @param from so many members are left out, in the order that the group has */
+    /**
+     * Creates a request.
+     *
+     * @param from the number of members to skip, in the group's order
+     */
     public GroupMembersRequest(String group, int from) {
         this();
         this.group = group;

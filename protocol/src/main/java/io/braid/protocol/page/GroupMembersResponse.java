@@ -5,17 +5,17 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A group without its partitions, with its lag over time and some of its members. */
+/** A group's summary, its lag history and one page of its members, without partitions. */
 public final class GroupMembersResponse extends PageResponse {
     private Summary group = new Summary("", "", "", 0);
     private List<GroupMember> members = List.of();
     private LagSeries lags = LagSeries.NONE;
 
     /**
-     * What is told of the group itself.
+     * The group-level fields.
      *
-     * @param assignor "" when it has none
-     * @param members of the whole group
+     * @param assignor empty if the group has none
+     * @param members the total number of members
      */
     public record Summary(String type, String state, String assignor, int members) {}
 
@@ -38,12 +38,12 @@ public final class GroupMembersResponse extends PageResponse {
         return group;
     }
 
-    /** None behind the last one. */
+    /** Returns the members in this page, which is empty past the last member. */
     public List<GroupMember> members() {
         return members;
     }
 
-    /** Only with the first members. */
+    /** Returns the lag history, which only the first page has. */
     public LagSeries lags() {
         return lags;
     }

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** Asks the coordinator of a group for the partitions that members have or offsets are committed for, in their order. */
+/** Requests one sorted page of a group's assigned or committed partitions from its coordinator. */
 public final class GroupPartitionsRequest extends VendorMessage {
     private String group = "";
     private TopicPlace from = TopicPlace.START;
@@ -14,7 +14,11 @@ public final class GroupPartitionsRequest extends VendorMessage {
         super(PageApis.GROUP_PARTITIONS);
     }
 
-    /** @param sumsOnly only the lag of all partitions in the page is wanted, not the partitions */
+    /**
+     * Creates a request.
+     *
+     * @param sumsOnly whether to return only the page's total lag, without the partitions
+     */
     public GroupPartitionsRequest(String group, TopicPlace from, boolean sumsOnly) {
         this();
         this.group = group;

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Partitions of a group. */
+/** One page of a group's partitions. */
 public final class GroupPartitionsResponse extends PageResponse {
-    /** An offset that is not known, or a partition that no member has. */
+    /** Indicates an unknown offset or an unassigned partition. */
     public static final int NONE = -1;
 
     private List<Topic> topics = List.of();
@@ -16,7 +16,7 @@ public final class GroupPartitionsResponse extends PageResponse {
     private long lag;
     private TopicPlace next = TopicPlace.START;
 
-    /** Partitions of one topic, ascending. */
+    /** The partitions of one topic, in ascending order. */
     public record Topic(String name, List<Partition> partitions) {
         public Topic {
             partitions = List.copyOf(partitions);
@@ -24,15 +24,15 @@ public final class GroupPartitionsResponse extends PageResponse {
     }
 
     /**
-     * A partition.
+     * One partition.
      *
-     * @param committed offset, or {@link #NONE}
-     * @param end where consumers get to, or {@link #NONE}
-     * @param member index in {@link #members}, or {@link #NONE}
+     * @param committed the committed offset, or {@link #NONE}
+     * @param end the end offset visible to consumers, or {@link #NONE}
+     * @param member an index into {@link #members}, or {@link #NONE}
      * @param lag the number of unread records; 0 if it is unknown
      */
     public record Partition(int number, long committed, long end, int member, long lag) {
-        /** A partition whose lag is the difference between its offsets, as in every topic except a view. */
+        /** Creates a partition whose lag is the difference between its offsets, as in every topic except a view. */
         public Partition(int number, long committed, long end, int member) {
             this(number, committed, end, member, difference(committed, end));
         }
@@ -51,11 +51,11 @@ public final class GroupPartitionsResponse extends PageResponse {
     }
 
     /**
-     * A page.
+     * Creates a successful response.
      *
-     * @param members that have partitions in this page
-     * @param lag of all partitions in this page
-     * @param next where the next page begins; {@link TopicPlace#START} when there is none
+     * @param members the members that own partitions in this page
+     * @param lag the total lag of this page
+     * @param next the start of the next page, or {@link TopicPlace#START} if there is none
      */
     public GroupPartitionsResponse(List<Topic> topics, List<GroupMember> members, long lag, TopicPlace next) {
         this();

@@ -6,7 +6,7 @@ import io.braid.protocol.message.VendorMessage;
 import java.util.Collection;
 import java.util.List;
 
-/** Asks a broker for groups that it coordinates, in the order of their ids. */
+/** Requests one page of the groups that a broker coordinates, sorted by id. */
 public final class GroupsPageRequest extends VendorMessage {
     private String prefix = "";
     private String after = "";
@@ -18,12 +18,12 @@ public final class GroupsPageRequest extends VendorMessage {
     }
 
     /**
-     * Asks for a page.
+     * Creates a request.
      *
-     * @param prefix of the ids
-     * @param after the page begins behind that id; "" for the first page
-     * @param states only those, as ListGroups names them; none for all
-     * @param types only those; none for all
+     * @param prefix the required prefix of the group ids
+     * @param after the page starts after this id; empty for the first page
+     * @param states the states to include, named as in ListGroups; empty for all
+     * @param types the types to include; empty for all
      */
     public GroupsPageRequest(String prefix, String after, Collection<String> states, Collection<String> types) {
         this();

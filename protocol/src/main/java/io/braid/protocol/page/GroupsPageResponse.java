@@ -5,12 +5,12 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Groups in ascending order of their ids. */
+/** One page of groups, sorted by id. */
 public final class GroupsPageResponse extends PageResponse {
     private List<Group> groups = List.of();
     private String next = "";
 
-    /** A group, as ListGroups tells of it. */
+    /** A group, with the fields that ListGroups returns. */
     public record Group(String id, String type, String state, String protocol) {}
 
     public GroupsPageResponse() {
@@ -21,7 +21,12 @@ public final class GroupsPageResponse extends PageResponse {
         super(PageApis.GROUPS, error);
     }
 
-    /** @param next behind which id the next page begins, which may be one that is not here; "" when there is none */
+    /**
+     * Creates a successful response.
+     *
+     * @param next the id after which the next page starts, which need not be in this page; empty if there is no
+     *     next page
+     */
     public GroupsPageResponse(List<Group> groups, String next) {
         this();
         this.groups = List.copyOf(groups);

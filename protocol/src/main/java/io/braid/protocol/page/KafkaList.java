@@ -11,9 +11,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * A request of Kafka's that asks for a list without pages. Immutable.
+ * A Kafka API that returns a list without paging. Immutable.
  *
- * @param version in which its messages lie in those of pages, for good
+ * @param version the version in which its messages are embedded in page messages; it must never change
  */
 record KafkaList(ApiKeys api, short version) {
 
@@ -30,8 +30,8 @@ record KafkaList(ApiKeys api, short version) {
         try {
             empty.read(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), version);
             return empty;
-        } catch (RuntimeException e) { // whatever the message classes of Kafka throw
-            throw new MalformedException("no message of " + api + " version " + version, e);
+        } catch (RuntimeException e) { // Kafka's message classes throw various exceptions for malformed input
+            throw new MalformedException("invalid message for " + api + " version " + version, e);
         }
     }
 }

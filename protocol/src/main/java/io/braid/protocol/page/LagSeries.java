@@ -5,11 +5,11 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
 /**
- * How far a group was behind, over time.
+ * The lag history of a group.
  *
- * @param fromMs when the first of the lags was
- * @param stepMs from each to the next
- * @param lags in records; {@link #UNKNOWN} where nothing is known
+ * @param fromMs the time of the first sample
+ * @param stepMs the interval between samples
+ * @param lags the lag in records, or {@link #UNKNOWN}
  */
 public record LagSeries(long fromMs, int stepMs, List<Long> lags) {
     public static final long UNKNOWN = -1;

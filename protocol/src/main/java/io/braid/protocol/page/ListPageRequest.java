@@ -5,13 +5,17 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Asks what a request of Kafka's asks, for a page of the answer: {@link PageApis#kafkaOf} says which. */
+/** Wraps a Kafka list request to get one page of its response. {@link PageApis#kafkaOf} determines the Kafka API. */
 public final class ListPageRequest extends VendorMessage {
     private final KafkaList list;
     private String after = "";
     private ApiMessage question;
 
-    /** @param apiKey of {@link PageApis} */
+    /**
+     * Creates an empty request to decode into.
+     *
+     * @param apiKey a key from {@link PageApis}
+     */
     public ListPageRequest(short apiKey) {
         super(apiKey);
         this.list = PageApis.kafkaOf(apiKey);
@@ -19,10 +23,10 @@ public final class ListPageRequest extends VendorMessage {
     }
 
     /**
-     * Asks for a page.
+     * Creates a request.
      *
-     * @param after the page begins behind this place, which the page before has told; "" for the first page
-     * @param question Kafka's request
+     * @param after the cursor from the previous page, or empty for the first page
+     * @param question the Kafka request
      */
     public ListPageRequest(short apiKey, String after, ApiMessage question) {
         this(apiKey);

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What Kafka's response to a {@link ListPageRequest} would have, of one page: later pages have what comes later in the list's order. */
+/** One page of the Kafka response to a {@link ListPageRequest}. Pages follow the order of the list. */
 public final class ListPageResponse extends PageResponse {
     private final KafkaList list;
     private ApiMessage answer;
@@ -22,14 +22,18 @@ public final class ListPageResponse extends PageResponse {
         this.answer = list.api().messageType.newResponse();
     }
 
-    /** @param next behind which place the next page begins; "" when there is none */
+    /**
+     * Creates a successful response.
+     *
+     * @param next the cursor for the next page, or empty if there is none
+     */
     public ListPageResponse(short apiKey, ApiMessage answer, String next) {
         this(apiKey);
         this.answer = answer;
         this.next = next;
     }
 
-    /** Kafka's response. */
+    /** Returns the Kafka response. */
     public ApiMessage answer() {
         return answer;
     }

@@ -5,7 +5,7 @@ import io.braid.protocol.ApiCatalog;
 import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The keys of the requests that page. All are in version 0, and in ApiVersions of every broker that answers them. */
+/** The keys of the paged APIs. All have version 0, and brokers that support them list them in ApiVersions. */
 public final class PageApis {
     public static final short GROUPS = 10_060;
     public static final short GROUP_MEMBERS = 10_061;
@@ -13,11 +13,11 @@ public final class PageApis {
     public static final short TOPIC_SUMS = 10_063;
     public static final short DELETE_TOPICS = 10_064;
 
-    /** ListTransactions. */
+    /** The paged form of ListTransactions. */
     public static final short TRANSACTIONS = 10_065;
-    /** DescribeAcls. */
+    /** The paged form of DescribeAcls. */
     public static final short ACLS = 10_066;
-    /** DescribeClientQuotas. */
+    /** The paged form of DescribeClientQuotas. */
     public static final short QUOTAS = 10_067;
 
     public static final short VERSION = 0;
@@ -30,17 +30,17 @@ public final class PageApis {
             QUOTAS,
             new KafkaList(ApiKeys.DESCRIBE_CLIENT_QUOTAS, (short) 1));
 
-    /** All of them. */
+    /** The catalog of all paged APIs. */
     public static final ApiCatalog CATALOG = addTo(ApiCatalog.builder()).build();
 
     private PageApis() {}
 
-    /** The request type of a key. */
+    /** Returns the request type of a key. */
     public static Api api(short key) {
         return CATALOG.api(key).orElseThrow();
     }
 
-    /** What an API gives in pages that Kafka gives as a whole. */
+    /** Returns the unpaged Kafka API that a key wraps. */
     static KafkaList kafkaOf(short key) {
         return LISTS.get(key);
     }
@@ -50,7 +50,7 @@ public final class PageApis {
                 key, VERSION, VERSION, () -> new ListPageRequest(key), () -> new ListPageResponse(key), name);
     }
 
-    /** Adds them to what a client may send. */
+    /** Adds the paged APIs to a client's catalog. */
     public static ApiCatalog.Builder addTo(ApiCatalog.Builder catalog) {
         addList(catalog, TRANSACTIONS, "ListTransactionsPage");
         addList(catalog, ACLS, "DescribeAclsPage");

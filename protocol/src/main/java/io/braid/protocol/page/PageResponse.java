@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What every page begins with: how it went. */
+/** The base class of page responses, which all start with an error code. */
 public abstract class PageResponse extends VendorMessage {
     private Errors error;
 
@@ -36,7 +36,7 @@ public abstract class PageResponse extends VendorMessage {
         }
     }
 
-    /** The fields of a page that went well. */
+    /** Returns the fields of a successful response. */
     abstract List<Object> fields();
 
     @Override

@@ -5,12 +5,12 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.Objects;
 
 /**
- * A place among all partitions, in the order of topic names and partition numbers: where a page begins or ends.
+ * A page boundary among all partitions, ordered by topic name and then by partition.
  *
- * @param topic a name, or text that none has; {@link #START} has ""
+ * @param topic a topic name, which need not exist; empty in {@link #START}
  */
 public record TopicPlace(String topic, int partition) implements Comparable<TopicPlace> {
-    /** Before everything. As the place of a next page it says that there is none. */
+    /** The position before all partitions. As the start of a next page, it means that there is none. */
     public static final TopicPlace START = new TopicPlace("", 0);
 
     public TopicPlace {
@@ -24,7 +24,7 @@ public record TopicPlace(String topic, int partition) implements Comparable<Topi
         return topic.isEmpty();
     }
 
-    /** The first partition of a topic that a page from here on may hold. */
+    /** Returns the first partition of a topic that a page starting here can contain. */
     public int firstPartitionOf(String name) {
         return name.equals(topic) ? partition : 0;
     }

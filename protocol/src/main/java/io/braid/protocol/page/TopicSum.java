@@ -4,19 +4,19 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
 /**
- * What topics whose names begin alike have together.
+ * The totals of the topics that share a prefix.
  *
- * @param prefix how the names begin; the whole name of a topic that stands for itself
- * @param records from where logs start to where they end
- * @param bytes of their batches
- * @param written records that were ever written
+ * @param prefix the common prefix, or the full name of a topic that forms its own group
+ * @param records the number of records from log start offset to log end offset
+ * @param bytes the size of their batches
+ * @param written the number of records ever written
  */
 public record TopicSum(String prefix, long topics, long partitions, long records, long bytes, long written) {
     public static TopicSum none(String prefix) {
         return new TopicSum(prefix, 0, 0, 0, 0, 0);
     }
 
-    /** Both together, under this one's prefix. */
+    /** Returns the sum of both totals, with this prefix. */
     public TopicSum plus(TopicSum other) {
         return new TopicSum(
                 prefix,

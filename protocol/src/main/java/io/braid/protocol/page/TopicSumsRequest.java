@@ -5,8 +5,8 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
 /**
- * Asks a broker for sums over topics whose names begin alike. Each broker knows what is stored of the partitions that it leads: who
- * wants all asks one for a page, and then the others for the same stretch.
+ * Requests the totals of topics that share a prefix. Each broker knows the stored data only of the partitions that it
+ * leads, so a client requests a page from one broker and then the same range from the others.
  */
 public final class TopicSumsRequest extends VendorMessage {
     private String prefix = "";
@@ -20,12 +20,13 @@ public final class TopicSumsRequest extends VendorMessage {
     }
 
     /**
-     * Asks for a page.
+     * Creates a request.
      *
-     * @param separator one sum for each text that names have behind the prefix up to the first separator; "" for one sum of all
-     * @param stored whether records and bytes are wanted, which costs a look at each partition
-     * @param from where the page begins
-     * @param end before which it ends; {@link TopicPlace#START} lets the broker decide
+     * @param separator groups topics by the name component between the prefix and this separator; empty for a
+     *     single total
+     * @param stored whether to include records and bytes, which requires visiting each partition
+     * @param from the start of the page
+     * @param end the exclusive end of the page, or {@link TopicPlace#START} to let the broker decide
      */
     public TopicSumsRequest(String prefix, String separator, boolean stored, TopicPlace from, TopicPlace end) {
         this();

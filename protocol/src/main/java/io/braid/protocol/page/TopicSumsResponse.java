@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sums over a stretch of topics, in the order of their prefixes; what is stored is that of partitions that the broker leads. */
+/** The totals for a range of topics, sorted by prefix. Stored data covers only the partitions that the broker leads. */
 public final class TopicSumsResponse extends PageResponse {
     private List<TopicSum> sums = List.of();
     private TopicPlace next = TopicPlace.START;
@@ -18,7 +18,11 @@ public final class TopicSumsResponse extends PageResponse {
         super(PageApis.TOPIC_SUMS, error);
     }
 
-    /** @param next where the stretch ends; {@link TopicPlace#START} when there is no more */
+    /**
+     * Creates a successful response.
+     *
+     * @param next the end of the range, or {@link TopicPlace#START} if there are no more topics
+     */
     public TopicSumsResponse(List<TopicSum> sums, TopicPlace next) {
         this();
         this.sums = List.copyOf(sums);

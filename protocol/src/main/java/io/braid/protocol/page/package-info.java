@@ -1,6 +1,6 @@
 /**
- * Requests that answer a page at a time where Kafka's protocol has no pages, so that whoever asks, and whoever answers, needs the
- * memory of a page however many topics, groups, members or partitions there are: {@link io.braid.protocol.page.PageApis} lists them.
- * A page says where the next one begins. Messages are owned by whoever made them.
+ * Paged requests for data that Kafka's protocol cannot page, so that memory use on clients and brokers does not depend
+ * on the number of topics, groups, members or partitions. {@link io.braid.protocol.page.PageApis} lists them. Each page
+ * contains the cursor for the next. A message is owned by the thread that created it.
  */
 package io.braid.protocol.page;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Fields of a record batch of format v2, read and written in place.
+ * Reads and writes the fields of a record batch of format v2 in place.
  *
  * <pre>
  *  0 base offset        int64     17 CRC32C             uint32 (of all from 21 on)   43 producer id     int64
@@ -14,17 +14,17 @@ import java.util.zip.CRC32C;
  *                                 35 max timestamp      int64                        61 records
  * </pre>
  *
- * <p>All methods take the position of the batch in the buffer (absolute; the buffer's own position is neither used nor
- * changed) and expect big-endian order and, unless said, {@link #SIZE} readable bytes there. Stateless.
+ * <p>All methods take the absolute position of the batch, and neither use nor change the buffer's own position. They
+ * require big-endian order and, unless stated otherwise, {@link #SIZE} readable bytes. Stateless.
  */
 public final class BatchHeader {
-    /** Bytes before the records. */
+    /** The size of the header, which precedes the records. */
     public static final int SIZE = 61;
 
-    /** Bytes before the part that {@link #batchLength} counts: base offset and the length itself. */
+    /** The size of the base offset and length fields, which {@link #batchLength} excludes. */
     public static final int LENGTH_PREFIX_SIZE = 12;
 
-    /** Where the part begins that the CRC covers; the broker sets fields before it without touching the CRC. */
+    /** The start of the region that the CRC covers. The broker can set earlier fields without updating the CRC. */
     public static final int CRC_COVERED_FROM = 21;
 
     public static final byte MAGIC = 2;
@@ -54,12 +54,17 @@ public final class BatchHeader {
         return buffer.getLong(batch);
     }
 
-    /** Length of what follows this field; {@link #sizeInBytes} is the whole batch. */
+    /**
+     * Returns the number of bytes after the length field. {@link #sizeInBytes} returns the size of the entire batch.
+     */
     public static int batchLength(ByteBuffer buffer, int batch) {
         return buffer.getInt(batch + BATCH_LENGTH);
     }
 
-    /** Bytes of the whole batch as its length field says; not checked against the buffer (may overflow when it lies). */
+    /**
+     * Returns the size of the entire batch according to its length field. It is not validated, and overflows if the
+     * field is corrupt.
+     */
     public static int sizeInBytes(ByteBuffer buffer, int batch) {
         return LENGTH_PREFIX_SIZE + batchLength(buffer, batch);
     }
@@ -68,7 +73,7 @@ public final class BatchHeader {
         return buffer.getInt(batch + LEADER_EPOCH);
     }
 
-    /** Format version; needs 17 bytes. The formats 0 and 1 have it at the same place. */
+    /** Returns the format version, which requires only 17 bytes. Formats 0 and 1 store it at the same position. */
     public static byte magic(ByteBuffer buffer, int batch) {
         return buffer.get(batch + MAGIC_AT);
     }
@@ -81,7 +86,7 @@ public final class BatchHeader {
         return buffer.getShort(batch + ATTRIBUTES);
     }
 
-    /** Codec id: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd; 5 to 7 are not defined. */
+    /** Returns the codec id: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. The values 5 to 7 are undefined. */
     public static int compression(ByteBuffer buffer, int batch) {
         return attributes(buffer, batch) & COMPRESSION_MASK;
     }
@@ -106,17 +111,17 @@ public final class BatchHeader {
         return baseOffset(buffer, batch) + lastOffsetDelta(buffer, batch);
     }
 
-    /** Milliseconds since the epoch, or -1. */
+    /** Returns milliseconds since the epoch, or -1. */
     public static long baseTimestamp(ByteBuffer buffer, int batch) {
         return buffer.getLong(batch + BASE_TIMESTAMP);
     }
 
-    /** Milliseconds since the epoch, or -1. */
+    /** Returns milliseconds since the epoch, or -1. */
     public static long maxTimestamp(ByteBuffer buffer, int batch) {
         return buffer.getLong(batch + MAX_TIMESTAMP);
     }
 
-    /** -1 for a producer that is not idempotent. */
+    /** Returns -1 for a non-idempotent producer. */
     public static long producerId(ByteBuffer buffer, int batch) {
         return buffer.getLong(batch + PRODUCER_ID);
     }
@@ -125,43 +130,43 @@ public final class BatchHeader {
         return buffer.getShort(batch + PRODUCER_EPOCH);
     }
 
-    /** -1 for a producer that is not idempotent. */
+    /** Returns -1 for a non-idempotent producer. */
     public static int baseSequence(ByteBuffer buffer, int batch) {
         return buffer.getInt(batch + BASE_SEQUENCE);
     }
 
-    /** Sequence of the last record; sequences wrap from 2^31-1 to 0. */
+    /** Returns the sequence number of the last record. Sequence numbers wrap from 2^31-1 to 0. */
     public static int lastSequence(ByteBuffer buffer, int batch) {
         int base = baseSequence(buffer, batch);
         return base < 0 ? base : (base + lastOffsetDelta(buffer, batch)) & Integer.MAX_VALUE;
     }
 
-    /** Number of records as the header says; not checked against the records. */
+    /** Returns the record count in the header, without validating it against the records. */
     public static int count(ByteBuffer buffer, int batch) {
         return buffer.getInt(batch + COUNT);
     }
 
-    /** Outside of the CRC. */
+    /** Sets the base offset, which the CRC does not cover. */
     public static void setBaseOffset(ByteBuffer buffer, int batch, long baseOffset) {
         buffer.putLong(batch, baseOffset);
     }
 
-    /** Outside of the CRC. */
+    /** Sets the leader epoch, which the CRC does not cover. */
     public static void setLeaderEpoch(ByteBuffer buffer, int batch, int leaderEpoch) {
         buffer.putInt(batch + LEADER_EPOCH, leaderEpoch);
     }
 
     /**
-     * Stamps the batch with the broker's time: max timestamp and the LogAppendTime attribute, and the CRC that follows
-     * from it, without reading the records. A CRC that was wrong before is wrong after.
+     * Sets the LogAppendTime attribute and the max timestamp, and updates the CRC without reading the records. An
+     * invalid CRC stays invalid.
      */
     public static void setLogAppendTime(ByteBuffer buffer, int batch, long timestampMs) {
         set(buffer, batch, (short) (attributes(buffer, batch) | LOG_APPEND_TIME_FLAG), timestampMs);
     }
 
     /**
-     * Sets attributes and max timestamp, and the CRC that follows from it, without reading the records. A CRC that was
-     * wrong before is wrong after.
+     * Sets the attributes and the max timestamp, and updates the CRC without reading the records. An invalid CRC stays
+     * invalid.
      */
     public static void set(ByteBuffer buffer, int batch, short attributes, long maxTimestamp) {
         int before = crcOf(buffer, batch + CRC_COVERED_FROM, PRODUCER_ID - CRC_COVERED_FROM);
@@ -172,7 +177,9 @@ public final class BatchHeader {
         buffer.putInt(batch + CRC, crc(buffer, batch) ^ Crc32cShift.shift(before ^ after, unchangedBytes));
     }
 
-    /** Sets the fields that change when compaction removes records, and the CRC. The whole batch must be in the buffer. */
+    /**
+     * Sets the fields that change when compaction removes records, and the CRC. The entire batch must be in the buffer.
+     */
     public static void setRecords(
             ByteBuffer buffer, int batch, int addedFlags, long baseTimestamp, long maxTimestamp, int count) {
         buffer.putShort(batch + ATTRIBUTES, (short) (attributes(buffer, batch) | addedFlags));
@@ -182,7 +189,10 @@ public final class BatchHeader {
         buffer.putInt(batch + CRC, computeCrc(buffer, batch, sizeInBytes(buffer, batch)));
     }
 
-    /** Makes a header fit records that were put into another codec: length, codec and CRC. The whole batch must be in the buffer. */
+    /**
+     * Updates the length, codec and CRC after the records have been recompressed. The entire batch must be in the
+     * buffer.
+     */
     public static void setCompression(ByteBuffer buffer, int batch, int codec, int sizeInBytes) {
         buffer.putInt(batch + BATCH_LENGTH, sizeInBytes - LENGTH_PREFIX_SIZE);
         buffer.putShort(batch + ATTRIBUTES, (short) ((attributes(buffer, batch) & ~COMPRESSION_MASK) | codec));
@@ -190,9 +200,10 @@ public final class BatchHeader {
     }
 
     /**
-     * Writes the header of a batch that no producer sent: without a codec, and with the times of its records. What follows the header must be in the buffer.
+     * Writes the header of a batch that the broker creates: uncompressed, without a producer id, and with CreateTime
+     * timestamps. The records must already be in the buffer.
      *
-     * @param lastOffset of the batch, which need not have a record there
+     * @param lastOffset the last offset of the batch, which need not have a record
      */
     public static void write(
             ByteBuffer buffer,
@@ -219,7 +230,10 @@ public final class BatchHeader {
                 records);
     }
 
-    /** As above, with the CRC32C of what follows the header, which need not be in the buffer; 0 if nothing does. */
+    /**
+     * Writes a header like the other overload, but takes the CRC32C of the records, which need not be in the buffer.
+     * Pass 0 if there are none.
+     */
     public static void write(
             ByteBuffer buffer,
             int batch,
@@ -247,12 +261,15 @@ public final class BatchHeader {
         buffer.putInt(batch + CRC, joinCrcs(header, crcOfRecords, sizeInBytes - SIZE));
     }
 
-    /** CRC32C of the covered part. The whole batch must be in the buffer and at least {@link #SIZE} bytes. */
+    /**
+     * Computes the CRC32C of the covered region. The entire batch must be in the buffer and have at least {@link #SIZE}
+     * bytes.
+     */
     public static int computeCrc(ByteBuffer buffer, int batch, int sizeInBytes) {
         return crcOf(buffer, batch + CRC_COVERED_FROM, sizeInBytes - CRC_COVERED_FROM);
     }
 
-    /** The CRC32C of two pieces that lie one behind the other, from that of each and the length of the second. */
+    /** Returns the CRC32C of two concatenated pieces, given the CRC of each and the length of the second. */
     public static int joinCrcs(int front, int behind, int bytesBehind) {
         return behind ^ Crc32cShift.shift(front, bytesBehind);
     }
@@ -267,7 +284,7 @@ public final class BatchHeader {
         return (int) crc.getValue();
     }
 
-    /** Whether the stored CRC fits the {@code sizeInBytes} bytes of the batch, all of which must be in the buffer. */
+    /** Returns whether the stored CRC matches. All {@code sizeInBytes} bytes of the batch must be in the buffer. */
     public static boolean verifyCrc(ByteBuffer buffer, int batch, int sizeInBytes) {
         return computeCrc(buffer, batch, sizeInBytes) == crc(buffer, batch);
     }

@@ -25,7 +25,12 @@ public final class BatchWriter implements RecordStream.Sink, AutoCloseable {
     private byte[] copy;
     private boolean closed;
 
-    /** @param header the batch header, between position and limit; {@link #finish} corrects its length, codec and CRC */
+    /**
+     * Starts a batch.
+     *
+     * @param header the batch header, between position and limit; {@link #finish} corrects its length, codec and
+     *     CRC
+     */
     public BatchWriter(ByteBuffer header, CompressionType codec, int expectedBytes, int maxBytes) {
         this.codec = codec;
         output = new Output(Math.min(maxBytes, expectedBytes), maxBytes);

@@ -1,8 +1,8 @@
 package io.braid.protocol.records;
 
 /**
- * What a change of bytes does to a CRC32C when the bytes behind them stay: arithmetic on polynomials over GF(2) modulo
- * Castagnoli's, as zlib's crc32_combine does it for its own. Stateless.
+ * Computes how a CRC32C changes when some bytes change and the following bytes do not. Uses polynomial arithmetic over
+ * GF(2) modulo the Castagnoli polynomial, like zlib's crc32_combine. Stateless.
  */
 final class Crc32cShift {
     private static final int POLYNOMIAL = 0x82F63B78; // reflected
@@ -20,8 +20,8 @@ final class Crc32cShift {
     private Crc32cShift() {}
 
     /**
-     * The difference (by xor) of the CRCs of two messages that end in the same {@code bytesBehind} bytes, from the
-     * difference of the CRCs of what is in front.
+     * Returns the XOR of the CRCs of two messages that end in the same {@code bytesBehind} bytes, given the XOR of the
+     * CRCs of their prefixes.
      */
     static int shift(int crcDifference, int bytesBehind) {
         return multiply(xToTheBytes(bytesBehind), crcDifference);

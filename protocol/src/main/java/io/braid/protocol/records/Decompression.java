@@ -47,7 +47,10 @@ public final class Decompression {
         REQUEST,
         /** A batch that an earlier release or a broker with a larger heap may have accepted. */
         LOG,
-        /** As {@link #LOG}, for a consumer. It keeps streams open between polls, so they do not use the shared budget. */
+        /**
+         * Like {@link #LOG}, but for a consumer. It keeps streams open between polls, so they do not use the shared
+         * budget.
+         */
         FETCH
     }
 

@@ -6,7 +6,7 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * The control batch by which a transaction ends in a partition, as Kafka has it: one record, whose key says whether it is a commit. Stateless.
+ * Kafka's transaction marker: a control batch with one record, whose key indicates commit or abort. Stateless.
  *
  * <pre>
  * 61 record: length 16, attributes 0, deltas 0 and 0    66 version of the key    int16, 0
@@ -21,9 +21,9 @@ public final class EndOfTransaction {
     private EndOfTransaction() {}
 
     /**
-     * Makes a batch with base offset and leader epoch 0, which may be set in place.
+     * Creates a marker with base offset and leader epoch 0, which can be set in place.
      *
-     * @param coordinatorEpoch of the coordinator that decided it
+     * @param coordinatorEpoch the epoch of the coordinator that ended the transaction
      */
     public static ByteBuffer of(
             long producerId, short producerEpoch, boolean commit, int coordinatorEpoch, long timestampMs) {
@@ -33,7 +33,7 @@ public final class EndOfTransaction {
                 .buffer();
     }
 
-    /** Whether a control batch of a transaction commits it. */
+    /** Returns whether a transaction marker is a commit. */
     public static boolean commits(ByteBuffer buffer, int batch) {
         // The timestamp delta, a varint, takes more than one byte once compaction has set a delete horizon.
         int shift = 0;

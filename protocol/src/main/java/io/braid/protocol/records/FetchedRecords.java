@@ -8,10 +8,12 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
 /**
- * What a fetch answers for one partition: whole batches as parts in order, each in memory or a range of a file.
+ * The records of one partition in a fetch response: complete batches as a list of parts, each in memory or in a file
+ * range.
  *
- * <p>Whoever makes it owns its parts (one reference each). Putting it into a response and replying hands them over: the
- * network releases them once they are sent or the connection is gone. Owned by one thread at a time.
+ * <p>The creator owns one reference to each part. Replying with a response that contains the records transfers
+ * ownership to the network layer, which releases the parts once they are sent or the connection closes. Owned by one
+ * thread at a time.
  */
 public final class FetchedRecords implements BaseRecords {
     public static final FetchedRecords EMPTY = new FetchedRecords(List.of());
@@ -34,16 +36,16 @@ public final class FetchedRecords implements BaseRecords {
         return parts.isEmpty() ? EMPTY : new FetchedRecords(List.copyOf(parts));
     }
 
-    /** One part of an answer. */
+    /** One part of the records. */
     public interface Part {
-        /** Length in bytes. */
+        /** Returns the length in bytes. */
         int size();
 
-        /** Gives back the reference that the part holds. */
+        /** Releases the part's reference. */
         void release();
     }
 
-    /** Bytes in memory: the readable bytes of the buffer, which must not change any more. */
+    /** A part in memory: the readable bytes of the buffer, which must no longer change. */
     public record Bytes(ByteBuf buffer) implements Part {
         @Override
         public int size() {
@@ -56,12 +58,12 @@ public final class FetchedRecords implements BaseRecords {
         }
     }
 
-    /** Bytes of a file, sent without passing through user space; the range holds one reference to its source. */
+    /** A part in a file, which is sent without being copied to user space. It holds one reference to its source. */
     public record FileRange(FileSource source, long position, int length) implements Part {
         public FileRange {
             Objects.requireNonNull(source, "source");
             if (position < 0 || length < 0) {
-                throw new IllegalArgumentException("file range at " + position + " of " + length + " bytes");
+                throw new IllegalArgumentException("invalid file range of " + length + " bytes at " + position);
             }
         }
 
@@ -77,10 +79,10 @@ public final class FetchedRecords implements BaseRecords {
     }
 
     /**
-     * No bytes, but an action that runs once when everything before it in the answer was written, or dropped: to count what
-     * waits to be sent.
+     * An empty part whose action runs once all preceding parts have been written or dropped. Used to track unsent
+     * bytes.
      *
-     * @param action quick; on the event loop of the connection, or whichever thread drops the records
+     * @param action must be fast; runs on the connection's event loop, or on the thread that drops the records
      */
     public record WhenSent(Runnable action) implements Part {
         @Override
@@ -94,10 +96,10 @@ public final class FetchedRecords implements BaseRecords {
         }
     }
 
-    /** These records, which are given up, with an action behind them. */
+    /** Returns these records followed by an action, and transfers ownership to the result. */
     public FetchedRecords andThen(Runnable action) {
         if (!takeOver()) {
-            throw new IllegalStateException("no records, or records that were sent or released before");
+            throw new IllegalStateException("the records are empty, or were already sent or released");
         }
         List<Part> more = new ArrayList<>(parts.size() + 1);
         more.addAll(parts);
@@ -114,21 +116,24 @@ public final class FetchedRecords implements BaseRecords {
         return sizeBytes;
     }
 
-    /** Releases all parts; a second call does nothing. For answers that are dropped before they reach the network. */
+    /** Releases all parts of a response that is dropped before it reaches the network. Further calls have no effect. */
     public void release() {
         if (takeOver()) {
             parts.forEach(Part::release);
         }
     }
 
-    /** Moves the duty to release the parts to the caller. False when it was moved, or the parts released, before. */
+    /**
+     * Transfers ownership of the parts to the caller. Returns false if there are none, or if they were already
+     * transferred or released.
+     */
     public boolean takeOver() {
         boolean mine = !released && !parts.isEmpty();
         released = released || mine;
         return mine;
     }
 
-    /** Kafka's own transport, which is not used here. */
+    /** Always throws, because Braid does not use Kafka's transport. */
     @Override
     public RecordsSend<? extends BaseRecords> toSend() {
         throw new UnsupportedOperationException("fetched records are sent by the protocol module's own transport");

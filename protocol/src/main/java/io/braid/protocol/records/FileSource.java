@@ -3,16 +3,16 @@ package io.braid.protocol.records;
 import java.nio.channels.FileChannel;
 
 /**
- * A file that answers may be sent from, kept open while it is retained.
+ * A reference-counted file from which responses can be sent.
  *
- * <p>Thread-safe: the log retains it for a reader, the event loop releases it when the bytes are out.
+ * <p>Thread-safe: the log retains it for a reader, and the event loop releases it once the bytes have been sent.
  */
 public interface FileSource {
     FileChannel channel();
 
-    /** Takes a reference; the file stays readable until it is given back. */
+    /** Acquires a reference. The file stays readable until it is released. */
     void retain();
 
-    /** Gives one reference back; the last one may close the file. */
+    /** Releases a reference. Releasing the last one may close the file. */
     void release();
 }

@@ -6,24 +6,24 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A persistent hash trie (HAMT: Bagwell 2001) that holds its elements directly, so that an element costs a few slots
- * and no entry object: about 20 bytes an element. Immutable; an {@link Edit} shares every node it does not change.
- * The form is canonical: equal contents give equal shape, whatever the history (only elements whose hashes
- * are equal stay in the order they came in), so two tries can be compared subtree by subtree.
+ * A persistent hash trie (HAMT, Bagwell 2001) that stores its elements directly, without entry objects, at about 20
+ * bytes per element. Immutable; an {@link Edit} shares every node that it does not change. The shape is canonical:
+ * tries with equal contents have the same shape regardless of their history, except that elements with equal hashes
+ * stay in insertion order. Two tries can therefore be compared subtree by subtree.
  *
- * @param <K> what elements are found by
- * @param <E> the elements, compared with {@code equals} by {@link #difference}
+ * @param <K> the key type
+ * @param <E> the element type; {@link #difference} compares elements with {@code equals}
  */
 public final class HashTrie<K, E> {
     private static final int BITS = 5;
     private static final int MASK = (1 << BITS) - 1;
-    /** From this shift on the hash is used up, and a node is a plain list of elements whose hashes are equal. */
+    /** At this shift the hash is exhausted, and a node is a plain list of elements with equal hashes. */
     private static final int LIST_SHIFT = 35;
 
     private static final Object[] NO_SLOTS = {};
     private static final Node EMPTY = new Node(null, 0, NO_SLOTS);
 
-    /** How elements are keyed. Pure functions. */
+    /** Hashes and compares the keys of elements. All methods must be pure functions. */
     public interface Keys<K, E> {
         int hash(K key);
 
@@ -34,7 +34,7 @@ public final class HashTrie<K, E> {
         boolean sameKey(E a, E b);
     }
 
-    /** Mutable only by the edit that owns it. 24 bytes and its array. */
+    /** Only the edit that owns a node may modify it. Takes 24 bytes plus its array. */
     private static final class Node {
         final Object owner;
         int bitmap;
@@ -65,15 +65,16 @@ public final class HashTrie<K, E> {
         return size;
     }
 
-    /** The element with this key, or null. */
+    /** Returns the element with this key, or null. */
     public E get(K key) {
         return find(root, 0, keys, key);
     }
 
     /**
-     * Finds many elements side by side: in a large trie each step is a wait for memory, and so the processor waits for several of them at once.
+     * Looks up many keys in lockstep. In a large trie each step is a cache miss, and interleaving lets the CPU overlap
+     * them.
      *
-     * @param found gets the element with each key, or null
+     * @param found receives the element for each key, or null
      */
     public void getAll(K[] wanted, int count, Object[] found) {
         int[] hashes = new int[count];
@@ -96,7 +97,7 @@ public final class HashTrie<K, E> {
         }
     }
 
-    /** What of an element, of a list of such with equal hashes, or of null, has the key. */
+    /** Returns the element with the key, given a slot that holds an element, a collision list or null. */
     @SuppressWarnings("unchecked")
     private E match(Object at, K key) {
         if (at instanceof Node) {
@@ -105,7 +106,9 @@ public final class HashTrie<K, E> {
         return at != null && keys.matches((E) at, key) ? (E) at : null;
     }
 
-    /** The first element of this hash that the test accepts, or null: for keys that are equal in a wider sense. */
+    /**
+     * Returns the first element with this hash that passes the test, or null. Supports a looser notion of key equality.
+     */
     public E find(int hash, Predicate<E> test) {
         Object at = root;
         for (int shift = 0; at instanceof Node node && shift < LIST_SHIFT; shift += BITS) {
@@ -122,17 +125,17 @@ public final class HashTrie<K, E> {
         return null;
     }
 
-    /** Every element, in the order of the hashes. */
+    /** Visits every element in hash order. */
     public void forEach(Consumer<? super E> action) {
         walk(root, action);
     }
 
-    /** Whether the test accepts some element; it is not asked about those behind the first one. */
+    /** Returns whether any element passes the test, stopping at the first that does. */
     public boolean any(Predicate<? super E> test) {
         return any(root, test);
     }
 
-    /** Whether both have equal elements. Skips what they share. */
+    /** Returns whether both tries have equal elements. Shared subtrees are skipped. */
     public boolean sameAs(HashTrie<K, E> other) {
         boolean[] differs = new boolean[1];
         if (size == other.size) {
@@ -146,9 +149,9 @@ public final class HashTrie<K, E> {
     }
 
     /**
-     * What differs from an earlier trie: calls {@code action(before, after)} for each key whose elements are not
-     * equal, with null where there is none. Shared subtrees are skipped, so the cost follows the changes when this
-     * trie was derived from the other by edits.
+     * Calls {@code action(before, after)} for each key whose element differs from an earlier trie, passing null for an
+     * absent element. Shared subtrees are skipped, so if this trie was derived from the other, the cost is proportional
+     * to the changes.
      */
     public void difference(HashTrie<K, E> before, BiConsumer<? super E, ? super E> action) {
         difference(before.root, root, 0, action);
@@ -251,7 +254,10 @@ public final class HashTrie<K, E> {
         return 1 << ((hash >>> shift) & MASK);
     }
 
-    /** Changes to a trie: nodes this edit made are changed in place. Owned by one thread; dead after {@link #done}. */
+    /**
+     * A batch of changes to a trie. Nodes that this edit created are modified in place. Owned by one thread, and
+     * unusable after {@link #done}.
+     */
     public static final class Edit<K, E> {
         private final Keys<K, E> keys;
         private final HashTrie<K, E> from;
@@ -274,17 +280,17 @@ public final class HashTrie<K, E> {
             return size;
         }
 
-        /** Every element as of now. */
+        /** Visits every current element. */
         public void forEach(Consumer<? super E> action) {
             walk(root, action);
         }
 
-        /** Adds the element, in place of the one with the same key where there is one. */
+        /** Adds the element, replacing any element with the same key. */
         public void put(E element) {
             root = put(root, 0, keys.hashOf(element), element);
         }
 
-        /** Takes the element with this element's key out, if there is one. */
+        /** Removes the element that has the same key, if there is one. */
         public void remove(E element) {
             Object rest = remove(root, 0, keys.hashOf(element), element);
             root = rest instanceof Node node
@@ -343,7 +349,7 @@ public final class HashTrie<K, E> {
             return new Node(owner, a | b, oldFirst ? new Object[] {old, element} : new Object[] {element, old});
         }
 
-        /** What is left in place of the node: a node, a lone element for the parent to hold itself, or null. */
+        /** Returns the node's replacement: a node, a single element for the parent to store directly, or null. */
         private Object remove(Node node, int shift, int hash, E element) {
             int index;
             int bit = 0;

@@ -1,2 +1,5 @@
-/** The persistent map in which nodes and clients hold metadata: each version is immutable and shares what did not change. */
+/**
+ * The persistent map in which nodes and clients hold metadata. Each version is immutable and shares unchanged data with
+ * its predecessor.
+ */
 package io.braid.protocol.trie;

@@ -6,11 +6,11 @@ import io.braid.protocol.message.VendorMessage;
 import java.util.List;
 
 /**
- * Asks for what changed after a version in what concerns some topics, and waits for it. A broker holds one watch for each
- * connection: a further one ends the wait of the one before it, which is then answered as it is.
+ * A long poll for the metadata changes that affect a set of topics after a given version. A broker holds one watch per
+ * connection; a new one completes the previous watch immediately.
  */
 public final class MetadataWatchRequest extends VendorMessage {
-    /** The version of who knows nothing: it is answered at once, in full. */
+    /** The version for a client without metadata, which gets a full response immediately. */
     public static final long FROM_NOTHING = -1;
 
     private long afterVersion;
@@ -23,10 +23,12 @@ public final class MetadataWatchRequest extends VendorMessage {
     }
 
     /**
-     * @param afterVersion what the sender knows of {@code known}
-     * @param maxWaitMs 0 asks without waiting
-     * @param known topics whose state as of {@code afterVersion} the sender has, or knows not to exist
-     * @param added topics that are to be answered in full, at once
+     * Creates a request.
+     *
+     * @param afterVersion the version of the client's metadata for {@code known}
+     * @param maxWaitMs the maximum wait, or 0 to respond immediately
+     * @param known the topics whose state or absence the client knows as of {@code afterVersion}
+     * @param added the topics whose full state is returned immediately
      */
     public MetadataWatchRequest(long afterVersion, int maxWaitMs, List<String> known, List<String> added) {
         this();

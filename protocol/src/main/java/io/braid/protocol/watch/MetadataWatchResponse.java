@@ -8,8 +8,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What changed: the state at a version of the shards and topics that differ from what the sender of the request has, or,
- * with {@link #full}, of all that concerns its topics, which replaces what it had.
+ * The shards and topics that differ from the client's metadata, as of one version. If {@link #full} is set, it contains
+ * the complete state for the requested topics, which replaces the client's.
  */
 public final class MetadataWatchResponse extends VendorMessage {
     private Errors error = Errors.NONE;
@@ -22,27 +22,28 @@ public final class MetadataWatchResponse extends VendorMessage {
     private List<Topic> topics = List.of();
 
     /**
-     * Where a broker is reached, on the listener that was asked.
+     * A broker's address for the listener that received the request.
      *
-     * @param rack "" when it names none
+     * @param rack empty if the broker has none
      */
     public record Broker(int id, String host, int port, String rack) {}
 
     /**
-     * Who leads a shard.
+     * The leader of a shard.
      *
      * @param id pool id x 65,536 + index in the pool
-     * @param leader broker id, or -1
+     * @param leader the broker id, or -1
      */
     public record Shard(int id, int leader, int leaderEpoch) {}
 
-    /** The rule for the partitions from {@code from} on: {@code pool[(first + (p - from) * stride) mod modulus]}. */
+    /** Maps each partition {@code p >= from} to the shard {@code pool[(first + (p - from) * stride) mod modulus]}. */
     public record Rule(int from, int pool, int first, int stride, int modulus) {}
 
     /**
-     * A topic, by its whole placement.
+     * A topic and its complete placement.
      *
-     * @param error NONE, UNKNOWN_TOPIC_OR_PARTITION or TOPIC_AUTHORIZATION_FAILED; only with NONE is there more than a name
+     * @param error NONE, UNKNOWN_TOPIC_OR_PARTITION or TOPIC_AUTHORIZATION_FAILED; with an error, only the name is
+     *     set
      */
     public record Topic(String name, Errors error, Uuid id, int partitionCount, List<Rule> rules) {
         public Topic {
@@ -59,9 +60,11 @@ public final class MetadataWatchResponse extends VendorMessage {
     }
 
     /**
-     * @param version of the metadata that this tells
-     * @param brokers that are alive: all of them if {@code full}, else those that came or are reached elsewhere now
-     * @param brokersGone ids of those that are not alive any more; none if {@code full}
+     * Creates a successful response.
+     *
+     * @param version the metadata version
+     * @param brokers all live brokers if {@code full}; otherwise those that are new or have a new address
+     * @param brokersGone the ids of brokers that are no longer alive; empty if {@code full}
      */
     public MetadataWatchResponse(
             long version,

@@ -1,5 +1,5 @@
 /**
- * The messages of the metadata watch, by which Braid's clients follow topics and shards without asking again: read {@link
- * io.braid.protocol.watch.MetadataWatchRequest} first. Messages are owned by whoever made them.
+ * The messages of the metadata watch, with which Braid's clients follow topics and shards without polling. Read
+ * {@link io.braid.protocol.watch.MetadataWatchRequest} first. A message is owned by the thread that created it.
  */
 package io.braid.protocol.watch;

@@ -21,7 +21,7 @@ class ArrivalTest {
     }
 
     @Test
-    void eachStepOfAClientHasItsTime() {
+    void eachClientStepHasItsOwnTimeout() {
         Arrival arrival = first(Step.HELLO);
         assertThat(isLate(arrival, LIMIT_NS)).isFalse();
         assertThat(isLate(arrival, LIMIT_NS + 1)).isTrue();
@@ -34,21 +34,21 @@ class ArrivalTest {
         arrival.await(Step.LOGIN, startNs + 1_800);
         assertThat(isLate(arrival, 2_800)).isFalse();
         assertThat(isLate(arrival, 2_801)).isTrue();
-        assertThat(arrival.missing()).isEqualTo("no login");
+        assertThat(arrival.missing()).isEqualTo("no authentication");
 
         arrival.await(Step.NOTHING, startNs + 2_800);
         assertThat(isLate(arrival, 1_000_000)).isFalse();
     }
 
     @Test
-    void whoWaitsForTheServerIsNotLate() {
+    void clientWaitingForTheServerIsNotLate() {
         Arrival arrival = first(Step.HELLO);
         arrival.await(Step.TURN, startNs);
         assertThat(isLate(arrival, 1_000_000)).isFalse();
     }
 
     @Test
-    void aClientWhoseOtherConnectionsComeFurtherIsBusy() {
+    void progressOnOtherConnectionsExtendsTheTimeout() {
         Arrival slow = first(Step.HANDSHAKE);
         Arrival other = new Arrival(address, Step.HANDSHAKE, startNs);
         other.await(Step.LOGIN, startNs + 800);
@@ -56,12 +56,12 @@ class ArrivalTest {
         assertThat(isLate(slow, 1_801)).isTrue();
 
         Arrival begins = new Arrival(address, Step.HELLO, startNs);
-        begins.await(Step.TURN, startNs + 1_800); // it has spoken, as others of the same client have yet to do
+        begins.await(Step.TURN, startNs + 1_800); // it has sent its ClientHello, unlike the client's other connections
         assertThat(isLate(slow, 2_800)).isFalse();
-        begins.await(Step.HANDSHAKE, startNs + 2_800); // that was the server
+        begins.await(Step.HANDSHAKE, startNs + 2_800); // progress by the server does not count
         assertThat(isLate(slow, 2_801)).isTrue();
 
-        for (long now = 800; now <= 30 * LIMIT_NS; now += 800) { // but not for ever
+        for (long now = 800; now <= 30 * LIMIT_NS; now += 800) { // the extension is limited
             address.advance(startNs + now);
             assertThat(isLate(slow, now)).isEqualTo(now > 20 * LIMIT_NS);
         }

@@ -95,7 +95,7 @@ class ClientBudgetsTest {
         }
     }
 
-    /** Version 0, with names of zero bytes. */
+    /** Builds a version 0 request whose group names consist of zero bytes. */
     private static byte[] describeGroups(int correlationId, int names, int nameBytes) {
         ByteBuffer frame = ByteBuffer.allocate(14 + names * (2 + nameBytes));
         frame.putShort(ApiKeys.DESCRIBE_GROUPS.id)

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What a server does not take: more requests, bytes, connections or time than its configuration allows. */
+/** Tests a server's limits on requests, bytes, connections and time. */
 class ConnectionLimitsTest {
-    /** Of a thousand requests each, whose answers take more than sockets hold. */
+    /** Each burst has a thousand requests, and the responses exceed the socket buffers. */
     private static final int BURSTS = 25;
 
     @Test
@@ -48,7 +48,7 @@ class ConnectionLimitsTest {
                 other.send(TestRequests.metadata(1));
                 assertThat(other.receive()).isPresent();
             }
-            for (int i = 0; i < BURSTS * 1000; i++) { // nothing was lost when it reads after all
+            for (int i = 0; i < BURSTS * 1000; i++) { // nothing is lost once the peer starts reading
                 assertThat(client.receive().orElseThrow().getInt()).isEqualTo(i % 1000);
             }
             sender.join();
@@ -58,7 +58,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void connectionWithManyRequestsInFlightIsNotReadOn() throws Exception {
+    void readingPausesAtTheInFlightRequestLimit() throws Exception {
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
         ServerConfig config = TestServer.CONFIG.withInFlight(10, 1 << 20, 1 << 20, new InFlightBytes(1 << 20));
         try (TestServer server = new TestServer(config, Frames.everything(), held::add);
@@ -80,7 +80,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void whoIsMutedIsNotHeardBeforeThatIsOver() throws Exception {
+    void mutedConnectionIsNotReadUntilTheMuteEnds() throws Exception {
         for (int muteMs : new int[] {60_000, 20}) {
             List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
             try (TestServer server = new TestServer(request -> {
@@ -91,14 +91,14 @@ class ConnectionLimitsTest {
                 byte[] frame = TestRequests.metadata(7);
                 ByteBuffer both = ByteBuffer.allocate(2 * (4 + frame.length));
                 both.putInt(frame.length).put(frame).putInt(frame.length).put(frame);
-                client.sendRaw(both.array()); // read at once
-                TestServer.await("the first", () -> !held.isEmpty());
+                client.sendRaw(both.array()); // both requests arrive in one read
+                TestServer.await("the first request", () -> !held.isEmpty());
                 TestRequests.answerAtOnce(held.get(0));
                 assertThat(client.receive()).isPresent();
                 if (muteMs > 1_000) {
                     assertThat(held).hasSize(1);
                 } else {
-                    TestServer.await("the second", () -> held.size() == 2);
+                    TestServer.await("the second request", () -> held.size() == 2);
                 }
             }
         }
@@ -150,7 +150,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void idleConnectionsAreFoundAmongManyThatAreNot() throws Exception {
+    void idleConnectionsAreFoundAmongManyActiveOnes() throws Exception {
         ServerConfig config = TestServer.CONFIG.withTimeouts(Duration.ofSeconds(1), Duration.ofMinutes(1));
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
         List<RawClient> clients = new ArrayList<>();
@@ -174,7 +174,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void connectionsBeyondTheLimitAreRefused() throws Exception {
+    void connectionsBeyondTheLimitAreRejected() throws Exception {
         try (TestServer server = new TestServer(
                         TestServer.CONFIG.withConnections(
                                 new ConnectionQuota(new ConnectionQuota.Limits(2, Integer.MAX_VALUE, Map.of()))),
@@ -200,7 +200,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void addressesHaveLimitsOfTheirOwnThatChangeWhileItRuns() throws Exception {
+    void perAddressLimitsCanChangeAtRuntime() throws Exception {
         ConnectionQuota quota = new ConnectionQuota(new ConnectionQuota.Limits(10, 0, Map.of()));
         try (TestServer server = new TestServer(
                 TestServer.CONFIG.withConnections(quota), Frames.everything(), TestRequests::answerAtOnce)) {
@@ -221,7 +221,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void thousandsOfIdleConnectionsHoldNothing() throws Exception {
+    void thousandsOfIdleConnectionsHoldNoMemory() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce)) {
             List<Socket> sockets = new ArrayList<>();
             try {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A file of the test's that counts who holds it. */
+/** A test file that counts its references. */
 final class CountedFile implements FileSource {
     private final FileChannel channel;
     private final AtomicInteger references = new AtomicInteger();

@@ -11,10 +11,10 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** A vendor message for tests: some bytes, written by hand as other modules' messages may be. */
+/** A vendor message for tests. It holds raw bytes and is encoded by hand, as other modules' messages may be. */
 final class EchoMessage implements ApiMessage {
     static final short KEY = 10_777;
-    /** The same, answered as soon as may be. */
+    /** The key for the same message with out-of-order responses. */
     static final short LOOSE_KEY = 10_778;
 
     static final ApiCatalog CATALOG = ApiCatalog.builder()

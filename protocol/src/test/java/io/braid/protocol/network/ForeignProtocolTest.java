@@ -21,13 +21,13 @@ class ForeignProtocolTest {
         "PRI * HTTP/2.0, an HTTP request",
         "SSH-2.0-OpenSSH, text that begins with \"SSH-\"",
     })
-    void textIsNamed(String sent, String found) {
+    void textProtocolsAreIdentified(String sent, String found) {
         assertThat(ForeignProtocol.of(first(sent)))
                 .hasValueSatisfying(what -> assertThat(what).startsWith(found));
     }
 
     @Test
-    void tlsIsNamed() {
+    void tlsIsIdentified() {
         for (int version = 0; version <= 3; version++) {
             assertThat(ForeignProtocol.of(0x16030000 | version << 8))
                     .hasValueSatisfying(what -> assertThat(what).contains("TLS", "security.protocol"));
@@ -36,7 +36,7 @@ class ForeignProtocolTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, 1, 200 << 20, Integer.MAX_VALUE, Integer.MIN_VALUE})
-    void aLengthIsNothingElse(int length) {
+    void ordinaryLengthIsNotIdentified(int length) {
         assertThat(ForeignProtocol.of(length)).isEmpty();
     }
 }

@@ -76,7 +76,7 @@ class FrameReaderTest {
         assertThat(allocator.metric().usedDirectMemory()).isZero();
     }
 
-    /** Does one read as Netty would, of what the socket has. */
+    /** Performs one socket read as Netty would. */
     private void read(ByteBuffer socket) {
         ByteBuf buffer = reader.allocate(allocator);
         largestBuffer = Math.max(largestBuffer, buffer.capacity());
@@ -116,7 +116,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void framesComeOutWholeHoweverTheyWereSplit() {
+    void framesAreReassembledRegardlessOfSplits() {
         int[] sizes = {1, 2, 3, 17, 100, 1_000, 2_040, 2_048, 10_000, 16_380, 70_000, 200_000, 1_200_000};
         for (int seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
@@ -144,9 +144,11 @@ class FrameReaderTest {
         }
     }
 
-    /** A chunk has grown by many small frames; then more of a large frame lies in it than a new frame is trusted with. */
+    /**
+     * Many small frames have enlarged the chunk, so it holds more of a large frame than the initial allocation allows.
+     */
     @Test
-    void thereIsRoomForTheRestOfALargeFrameThatFillsAChunk() {
+    void largeFrameThatFillsAChunkHasRoomForItsRest() {
         List<byte[]> sent = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             sent.add(randomFrame(new Random(i), 1_000));
@@ -158,7 +160,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void bytesMayComeOneByOne() {
+    void bytesMayArriveOneAtATime() {
         maxReadBytes = 1;
         List<byte[]> sent = List.of(randomFrame(new Random(1), 20), new byte[1], randomFrame(new Random(2), 5));
         readAll(stream(sent));
@@ -167,7 +169,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void lengthThatIsNotAcceptableEndsTheReading() {
+    void invalidLengthStopsReading() {
         for (int length : new int[] {0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, MAX_FRAME_BYTES + 1}) {
             FrameReaderTest fresh = new FrameReaderTest();
             fresh.readAll(ByteBuffer.allocate(1000).putInt(length).rewind());
@@ -179,14 +181,14 @@ class FrameReaderTest {
     }
 
     @Test
-    void claimedLengthGetsNoMoreMemoryThanThePeerHasEarned() {
+    void declaredLengthGetsOnlyTheTrustedAllocation() {
         readAll(ByteBuffer.allocate(1_000).putInt(MAX_FRAME_BYTES).rewind());
         assertThat(inFlight.usedBytes()).isEqualTo(FrameReader.INITIAL_TRUST_BYTES);
         assertThat(reader.insideFrame()).isTrue();
     }
 
     @Test
-    void frameLargerThanEarnedGrowsWithWhatCame() {
+    void frameAboveTheTrustedSizeGrowsAsDataArrives() {
         byte[] frame = randomFrame(new Random(3), 1_000_000);
         ByteBuffer stream = stream(List.of(frame, frame));
         readAll(stream.slice(0, 600_000));
@@ -196,7 +198,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void earnedFrameIsReadIntoOneBufferOfItsSize() {
+    void frameWithinTheTrustedSizeIsReadIntoOneBuffer() {
         byte[] frame = randomFrame(new Random(3), 100_000);
         readAll(stream(List.of(frame)));
         largestBuffer = 0;
@@ -205,7 +207,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void frameThatWasBegunWaitsForItsTurnWhenOthersHoldAll() {
+    void partialFrameWaitsWhenTheLimitIsReached() {
         int piece = 1 << 20;
         long pieces = inFlight.capBytes() / piece;
         inFlight.add(inFlight.capBytes());
@@ -217,7 +219,7 @@ class FrameReaderTest {
         }
         assertThat(socket.position()).isLessThanOrEqualTo(FrameReader.INITIAL_TRUST_BYTES + 4);
 
-        inFlight.release(inFlight.capBytes()); // the large one
+        inFlight.release(inFlight.capBytes()); // the large frame
         readAll(socket);
 
         assertThat(violations).isEmpty();
@@ -229,7 +231,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void aLargeFrameWaitsForMemoryForAllOfIt() {
+    void largeFrameWaitsUntilItFitsEntirely() {
         maxFrameBytes = LARGE_BYTES;
         long others = inFlight.capBytes() - LARGE_BYTES;
         assertThat(inFlight.large().reserve(others, () -> {})).isTrue();
@@ -242,7 +244,7 @@ class FrameReaderTest {
         assertThat(came).isLessThanOrEqualTo(FrameReader.MAX_TRUST_BYTES + 4);
         assertThat(reader.waitsForMemory()).isTrue();
         ByteBuf late =
-                allocator.directBuffer().writeBytes(socket.slice(came, 5_000)); // as TLS does, whatever is asked for
+                allocator.directBuffer().writeBytes(socket.slice(came, 5_000)); // TLS delivers data even while reading is paused
         socket.position(came + 5_000);
         reader.onRead(late);
 
@@ -256,7 +258,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void aFrameThatEndsWhileItWaitsTakesNoMemory() {
+    void frameClosedWhileWaitingHoldsNoMemory() {
         maxFrameBytes = LARGE_BYTES;
         assertThat(inFlight.large().reserve(inFlight.capBytes(), () -> {})).isTrue();
         ByteBuffer socket = stream(List.of(new byte[LARGE_BYTES]));

@@ -44,7 +44,10 @@ class HandshakeGateTest {
         });
     }
 
-    /** Without a certificate TLS fails, and the channel tells of that at its end if its handlers were gone by then. */
+    /**
+     * Closes the channel. TLS fails without a certificate, and the channel rethrows that on close if its handlers were
+     * already removed.
+     */
     private static void end(EmbeddedChannel channel) {
         try {
             channel.finishAndReleaseAll();
@@ -61,7 +64,7 @@ class HandshakeGateTest {
         return java.util.Arrays.copyOf(out.array(), out.position());
     }
 
-    /** The same message in records of so many bytes. */
+    /** Splits a message into TLS records of the given size. */
     private static ByteBuf inRecords(byte[] hello, int bytes) {
         ByteBuf records = Unpooled.buffer();
         for (int at = 5; at < hello.length; at += bytes) {
@@ -72,7 +75,7 @@ class HandshakeGateTest {
     }
 
     @Test
-    void theFirstMessageIsWholeAtItsLastByteHoweverItIsCut() throws Exception {
+    void clientHelloIsCompleteAtItsLastByteRegardlessOfSplits() throws Exception {
         byte[] hello = hello();
         for (int recordBytes : new int[] {1, 3, 4, 5, 100, hello.length}) {
             ByteBuf records = inRecords(hello, recordBytes);
@@ -86,7 +89,7 @@ class HandshakeGateTest {
     }
 
     @Test
-    void tlsBeginsAtTheTurnOfTheConnection() throws Exception {
+    void tlsStartsOnTheConnectionsTurn() throws Exception {
         EmbeddedChannel channel = connection();
         ByteBuf hello = Unpooled.wrappedBuffer(hello());
         ByteBuf begin = hello.readRetainedSlice(40);
@@ -99,14 +102,14 @@ class HandshakeGateTest {
         turns.remove(0).run();
 
         assertThat(events.subList(0, 2)).containsExactly(HandshakeTurn.AWAITED, HandshakeTurn.CAME);
-        assertThat(channel.<ByteBuf>readOutbound().getByte(0)).isEqualTo((byte) 22); // it answers in TLS
+        assertThat(channel.<ByteBuf>readOutbound().getByte(0)).isEqualTo((byte) 22); // the response is a TLS record
         assertThat(begin.refCnt()).isZero();
         assertThat(hello.refCnt()).isZero();
         end(channel);
     }
 
     @Test
-    void whoClosesWhileWaitingLeavesNothing() throws Exception {
+    void closingWhileQueuedReleasesEverything() throws Exception {
         EmbeddedChannel channel = connection();
         ByteBuf hello = Unpooled.wrappedBuffer(hello());
         channel.writeInbound(hello);
@@ -121,7 +124,7 @@ class HandshakeGateTest {
     }
 
     @Test
-    void aFirstMessageWithoutEndIsReadNoFurther() throws Exception {
+    void oversizedClientHelloPausesReading() throws Exception {
         EmbeddedChannel channel = connection();
         byte[] part = new byte[HandshakeGate.MAX_HELLO_BYTES / 2];
         part[0] = 22;

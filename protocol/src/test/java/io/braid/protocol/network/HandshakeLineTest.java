@@ -11,7 +11,7 @@ class HandshakeLineTest {
 
     private final List<Runnable> calls = new ArrayList<>();
     private final List<Integer> begun = new ArrayList<>();
-    private long nowNs = Long.MAX_VALUE - 50 * MS; // System.nanoTime may come to its end at any time
+    private long nowNs = Long.MAX_VALUE - 50 * MS; // System.nanoTime can overflow at any time
     private long delayNs;
     private final HandshakeLine line = new HandshakeLine(
             (task, delay) -> {
@@ -27,7 +27,7 @@ class HandshakeLineTest {
         };
     }
 
-    /** One pass of the event loop, when that is due; what is asked for meanwhile is for the next. */
+    /** Runs one iteration of the event loop when it is due. Tasks scheduled meanwhile run in the next. */
     private void pass() {
         nowNs += delayNs;
         List<Runnable> due = new ArrayList<>(calls);
@@ -36,7 +36,7 @@ class HandshakeLineTest {
     }
 
     @Test
-    void eachPassBeginsTheOldest() {
+    void eachIterationStartsTheOldestHandshake() {
         for (int i = 0; i < 4; i++) {
             line.join(handshake(i, 0));
         }
@@ -60,7 +60,7 @@ class HandshakeLineTest {
     }
 
     @Test
-    void whoLeavesCostsNothing() {
+    void removedHandshakeCostsNoTime() {
         Runnable gone = handshake(1, 0);
         Runnable alone = handshake(3, 0);
         line.join(handshake(0, 0));
@@ -95,9 +95,9 @@ class HandshakeLineTest {
     }
 
     @Test
-    void whatFollowsInHandshakesCountsToo() {
+    void laterHandshakeMessagesCountTowardTheShare() {
         line.join(handshake(0, 0));
-        line.work(() -> nowNs += 20 * MS); // somebody's certificate
+        line.work(() -> nowNs += 20 * MS); // verifying a client certificate
         pass();
         assertThat(begun).isEmpty();
         assertThat(delayNs).isEqualTo(20 * MS);
@@ -106,7 +106,7 @@ class HandshakeLineTest {
     }
 
     @Test
-    void aHandshakeThatFailsHoldsUpNobody() {
+    void failedHandshakeDoesNotBlockTheQueue() {
         line.join(() -> {
             throw new IllegalStateException("no context");
         });

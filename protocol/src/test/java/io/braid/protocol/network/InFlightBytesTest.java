@@ -11,7 +11,7 @@ class InFlightBytesTest {
     private final List<String> woken = new ArrayList<>();
 
     @Test
-    void thoseWhoWaitAreWokenOnceAQuarterIsFree() {
+    void waitersAreWokenOnceAQuarterIsFree() {
         bytes.add(1000);
         assertThat(bytes.full()).isTrue();
         bytes.whenFree(() -> woken.add("a"));
@@ -27,13 +27,13 @@ class InFlightBytesTest {
     }
 
     @Test
-    void whoeverComesWhenThereIsRoomIsWokenAtOnce() {
+    void waiterIsWokenImmediatelyIfThereIsRoom() {
         bytes.whenFree(() -> woken.add("now"));
         assertThat(woken).containsExactly("now");
     }
 
     @Test
-    void framesThatWereBegunMayGrowToTheCap() {
+    void partialFramesMayGrowToTheLimit() {
         bytes.add(500);
         assertThat(bytes.tryGrow(500)).isTrue();
         assertThat(bytes.tryGrow(1)).isFalse();
@@ -41,7 +41,7 @@ class InFlightBytesTest {
     }
 
     @Test
-    void largeFramesGetTheirMemoryInTurnAndOneAlwaysDoes() {
+    void largeFramesAreGrantedInOrderAndOneAlwaysFits() {
         LargeFrames large = new LargeFrames(100);
         assertThat(large.reserve(300, () -> {})).isTrue();
         assertThat(large.reserve(60, () -> woken.add("a"))).isFalse();

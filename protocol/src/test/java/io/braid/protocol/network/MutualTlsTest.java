@@ -14,7 +14,7 @@ class MutualTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE"})
-    void fileInUtf16IsNamedWithTheRemedy(String charset, @TempDir Path directory) throws IOException {
+    void utf16FileIsReportedWithTheFix(String charset, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("node.key"), "-----BEGIN PRIVATE KEY-----\n", Charset.forName(charset));
 

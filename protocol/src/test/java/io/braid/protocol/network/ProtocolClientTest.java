@@ -55,7 +55,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void looseAnswersWaitForNobodyAndReachTheirRequests() throws Exception {
+    void unorderedResponsesDoNotWaitAndMatchTheirRequests() throws Exception {
         BlockingQueue<RequestContext> held = new LinkedBlockingQueue<>();
         byte[] heldInOrder = {8};
         byte[] heldLoose = {9};
@@ -74,7 +74,7 @@ class ProtocolClientTest {
             CompletableFuture<ApiMessage> loose =
                     client.send(EchoMessage.LOOSE_KEY, version, EchoMessage.of(heldLoose), LONG);
             List<CompletableFuture<ApiMessage>> quick = new ArrayList<>();
-            for (int i = 0; i < 100; i++) { // more than a connection may have in flight
+            for (int i = 0; i < 100; i++) { // more than the connection's in-flight limit
                 quick.add(client.send(EchoMessage.LOOSE_KEY, version, EchoMessage.of(new byte[] {1, (byte) i}), LONG));
             }
             for (int i = 0; i < quick.size(); i++) {
@@ -93,7 +93,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void looseRequestsFailWithTheirConnection() throws Exception {
+    void unorderedRequestsFailWithTheirConnection() throws Exception {
         BlockingQueue<RequestContext> held = new LinkedBlockingQueue<>();
         try (TestServer server = server(held::add);
                 ProtocolClient client = connect(server)) {
@@ -105,7 +105,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void answersComeBackToTheirRequestsFromManyThreads() throws Exception {
+    void responsesMatchRequestsFromManyThreads() throws Exception {
         try (TestServer server = server(ProtocolClientTest::echo);
                 ProtocolClient client = connect(server)) {
             List<Thread> threads = new ArrayList<>();
@@ -148,7 +148,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void leasedAnswerStaysAsItCameUntilItIsReleased() throws Exception {
+    void leasedResponseIsValidUntilReleased() throws Exception {
         try (TestServer server = server(ProtocolClientTest::echo);
                 ProtocolClient client = connect(server)) {
             List<LeasedResponse> held = new ArrayList<>();
@@ -166,7 +166,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void lateAnswerIsDroppedAndTheConnectionGoesOn() throws Exception {
+    void lateResponseIsDroppedAndTheConnectionStaysOpen() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = server(requests::add);
                 ProtocolClient client = connect(server)) {
@@ -184,7 +184,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void requestsWithoutAnswersStandBetweenOthers() throws Exception {
+    void requestsWithoutResponsesCanBeInterleaved() throws Exception {
         BlockingQueue<Integer> silent = new LinkedBlockingQueue<>();
         RequestHandler handler = request -> {
             int size = ((EchoMessage) request.body()).payload.remaining();
@@ -210,7 +210,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void endOfTheConnectionFailsWhatWaitsAndWhatComesAfter() throws Exception {
+    void disconnectFailsPendingAndLaterRequests() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = server(requests::add);
                 ProtocolClient client = connect(server)) {
@@ -230,7 +230,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void closingFailsWhatWaits() throws Exception {
+    void closeFailsPendingRequests() throws Exception {
         try (TestServer server = server(request -> {})) {
             ProtocolClient client = connect(server);
             CompletableFuture<ApiMessage> waiting = send(client, payload(1));
@@ -240,7 +240,7 @@ class ProtocolClientTest {
     }
 
     @Test
-    void whatIsNotInTheCatalogOrHasNoFormIsNotSent() throws Exception {
+    void unsupportedOrUnencodableRequestIsNotSent() throws Exception {
         try (TestServer server = server(ProtocolClientTest::echo);
                 ProtocolClient client = connect(server)) {
             assertThatThrownBy(() -> client.send((short) 3, (short) 1, new EchoMessage(), LONG)
@@ -270,10 +270,10 @@ class ProtocolClientTest {
     @Test
     void garbageFromTheServerEndsTheConnection() throws Exception {
         byte[][] answers = {
-            {0, 0, 0, 4, 0, 0, 0, 99}, // another correlation id
-            {0, 0, 0, 2, 0, 0}, // too short for one
+            {0, 0, 0, 4, 0, 0, 0, 99}, // wrong correlation id
+            {0, 0, 0, 2, 0, 0}, // too short for a correlation id
             {-1, -1, -1, -1},
-            {0, 0, 0, 6, 0, 0, 0, 0, 0, 0}, // body cut short
+            {0, 0, 0, 6, 0, 0, 0, 0, 0, 0}, // truncated body
         };
         for (byte[] answer : answers) {
             try (TestServer loops = server(ProtocolClientTest::echo);

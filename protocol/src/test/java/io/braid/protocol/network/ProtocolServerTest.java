@@ -27,10 +27,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.junit.jupiter.api.Test;
 
-/** Requests and their answers, and the life of connections. */
+/** Tests requests, responses and the connection lifecycle. */
 class ProtocolServerTest {
     @Test
-    void pipelinedRequestsAreAnsweredInOrder() throws Exception {
+    void pipelinedRequestsGetResponsesInOrder() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce);
                 RawClient client = server.connect()) {
             for (int i = 0; i < 500; i++) {
@@ -43,7 +43,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void answersLeaveInOrderWhicheverThreadGivesThemWhenever() throws Exception {
+    void responsesAreSentInOrderRegardlessOfThreadAndTiming() throws Exception {
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
         try (TestServer server = new TestServer(held::add);
                 RawClient client = server.connect()) {
@@ -65,7 +65,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void requestWithoutAnswerDoesNotHoldUpTheNext() throws Exception {
+    void requestWithoutResponseDoesNotDelayTheNext() throws Exception {
         try (TestServer server = new TestServer(request -> {
                     if (request.apiKey() == ApiKeys.PRODUCE.id) {
                         request.replyNothing();
@@ -81,9 +81,9 @@ class ProtocolServerTest {
         }
     }
 
-    /** A client would take the answer for that of the request before. */
+    /** The client would mistake a later response for the response to the failed request. */
     @Test
-    void nothingIsSentForRequestsBehindOneThatEndsTheConnection() throws Exception {
+    void nothingIsSentAfterARequestThatClosesTheConnection() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         ExecutorService other = Executors.newSingleThreadExecutor();
         try (TestServer server = new TestServer(requests::add)) {
@@ -105,7 +105,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void requestAnsweredTwiceIsAnErrorOfTheHandler() throws Exception {
+    void respondingTwiceThrows() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = new TestServer(requests::add);
                 RawClient client = server.connect()) {
@@ -119,7 +119,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void requestTellsWhereItCameFrom() throws Exception {
+    void requestExposesItsOrigin() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = new TestServer(requests::add);
                 RawClient client = server.connect()) {
@@ -141,12 +141,12 @@ class ProtocolServerTest {
                     "close", () -> ended.get() == 1 && request.connection().closed());
             request.connection().onClose(ended::incrementAndGet);
             assertThat(ended).hasValue(2);
-            TestRequests.answerAtOnce(request); // is dropped
+            TestRequests.answerAtOnce(request); // the response is dropped
         }
     }
 
     @Test
-    void whatIsNotAFrameClosesTheConnectionAndNoOther() throws Exception {
+    void invalidFrameClosesOnlyItsConnection() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce);
                 RawClient other = server.connect()) {
             List<byte[]> inputs = new ArrayList<>();
@@ -169,7 +169,7 @@ class ProtocolServerTest {
                     client.sendRaw(input);
                     assertThat(client.isClosedByServer()).isTrue();
                 }
-                TestServer.await("one reason", () -> server.violations.size() == violations + 1);
+                TestServer.await("one more violation", () -> server.violations.size() == violations + 1);
             }
             assertThat(server.violations.get(0)).contains("HTTP");
             other.send(TestRequests.metadata(3));
@@ -180,7 +180,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void requestsBeforeGarbageAreAnswered() throws Exception {
+    void requestsBeforeGarbageGetResponses() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce);
                 RawClient client = server.connect()) {
             ByteBuffer bytes = ByteBuffer.allocate(100);
@@ -218,7 +218,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void unknownVersionOfApiVersionsIsAnsweredAndTheConnectionStays() throws Exception {
+    void unknownApiVersionsVersionGetsResponseAndKeepsTheConnection() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce);
                 RawClient client = server.connect()) {
             byte[] frame = Frames.request(ApiKeys.API_VERSIONS, (short) 4, 5, "c", new byte[] {1, 1, 0});
@@ -235,7 +235,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void oneByteAtATimeIsARequestToo() throws Exception {
+    void requestMayArriveOneByteAtATime() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce);
                 RawClient client = server.connect()) {
             byte[] frame = TestRequests.metadata(77);
@@ -250,7 +250,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void halfClosedConnectionGetsWhatWasAskedBefore() throws Exception {
+    void halfClosedConnectionGetsItsPendingResponses() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce);
                 RawClient client = server.connect()) {
             client.send(TestRequests.metadata(3));
@@ -296,7 +296,7 @@ class ProtocolServerTest {
             RequestContext request = requests.take();
             Thread closer = new Thread(server::close);
             closer.start();
-            TestServer.await("no more accepted", () -> !canConnect(server.server.localAddress()));
+            TestServer.await("the listener to stop accepting", () -> !canConnect(server.server.localAddress()));
             assertThat(closer.isAlive()).isTrue();
             TestRequests.answerAtOnce(request);
             assertThat(client.receive().orElseThrow().getInt()).isEqualTo(1);
@@ -307,7 +307,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void closingDoesNotWaitForEverForAnAnswer() throws Exception {
+    void closeDoesNotWaitForeverForAResponse() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         TestServer server = new TestServer(requests::add);
         try (RawClient client = server.connect()) {
@@ -316,7 +316,7 @@ class ProtocolServerTest {
             server.server.close(Duration.ofMillis(20));
             assertThat(client.isClosedByServer()).isTrue();
             server.close();
-            TestRequests.answerAtOnce(request); // nobody is there any more
+            TestRequests.answerAtOnce(request); // the connection is already closed
         }
     }
 
@@ -329,7 +329,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void takenPortIsAnErrorThatNamesIt() throws Exception {
+    void portInUseIsNamedInTheError() throws Exception {
         try (TestServer server = new TestServer(TestRequests::answerAtOnce)) {
             int port = server.server.localAddress().getPort();
             assertThatThrownBy(() -> ProtocolServer.bind(
@@ -344,7 +344,7 @@ class ProtocolServerTest {
     }
 
     @Test
-    void unansweredRequestSendsNothing() throws Exception {
+    void incompleteRequestSendsNothing() throws Exception {
         try (TestServer server = new TestServer(request -> {});
                 RawClient client = server.connect()) {
             client.socket().setSoTimeout(50);

@@ -10,7 +10,7 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** A plain blocking socket, to send what no client would. */
+/** A plain blocking socket for sending data that no real client would. */
 final class RawClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 8_000;
 
@@ -21,9 +21,7 @@ final class RawClient implements AutoCloseable {
         this(server, 0);
     }
 
-    /**
-     * @param receiveBufferBytes 0 for the default of the system
-     */
+    /** @param receiveBufferBytes 0 for the system default */
     RawClient(InetSocketAddress server, int receiveBufferBytes) throws IOException {
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
@@ -45,7 +43,7 @@ final class RawClient implements AutoCloseable {
                 .array());
     }
 
-    /** The next response without its length; empty when the server closed the connection. */
+    /** Returns the next response without its length field, or empty if the server closed the connection. */
     Optional<ByteBuffer> receive() throws IOException {
         try {
             byte[] frame = new byte[in.readInt()];
@@ -56,7 +54,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    /** Waits until the server closes; false when it sends something instead. */
+    /** Waits until the server closes the connection. Returns false if it sends data instead. */
     boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;
@@ -65,7 +63,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    /** Bytes that can be read at once. */
+    /** Returns the number of bytes that can be read without blocking. */
     int available() {
         try {
             return in.available();

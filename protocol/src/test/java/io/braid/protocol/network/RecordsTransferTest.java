@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records of answers and requests: they arrive whole, and the files and buffers they lie in are released once. */
+/** Records in requests and responses arrive intact, and their files and buffers are released exactly once. */
 class RecordsTransferTest {
     private static FetchResponseData fetched(FetchedRecords... partitions) {
         List<FetchResponseData.PartitionData> answers = new ArrayList<>();
@@ -49,7 +49,7 @@ class RecordsTransferTest {
     }
 
     @Test
-    void filesAndBuffersArriveWholeAlsoWithASlowReader(@TempDir Path dir) throws Exception {
+    void filesAndBuffersArriveIntactEvenWithASlowReader(@TempDir Path dir) throws Exception {
         byte[] content = new byte[8 << 20];
         new Random(1).nextBytes(content);
         CountedFile file = new CountedFile(Files.write(dir.resolve("segment"), content));
@@ -85,7 +85,7 @@ class RecordsTransferTest {
     }
 
     @Test
-    void actionsBehindRecordsRunOnceWhenTheyWereReadByTheClientOrDropped() throws Exception {
+    void trailingActionRunsOnceWhenRecordsAreSentOrDropped() throws Exception {
         AtomicInteger sent = new AtomicInteger();
         byte[] content = new byte[8 << 20];
         try (TestServer server = new TestServer(request -> request.reply(fetched(
@@ -122,7 +122,7 @@ class RecordsTransferTest {
     }
 
     @Test
-    void recordsOfAConnectionThatIsGoneAreReleased(@TempDir Path dir) throws Exception {
+    void recordsOfAClosedConnectionAreReleased(@TempDir Path dir) throws Exception {
         CountedFile file = new CountedFile(Files.write(dir.resolve("segment"), new byte[30 << 20]));
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = new TestServer(requests::add)) {
@@ -147,7 +147,7 @@ class RecordsTransferTest {
     }
 
     @Test
-    void frameStaysValidUntilTheRequestIsAnswered() throws Exception {
+    void frameStaysValidUntilTheRequestCompletes() throws Exception {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = new TestServer(requests::add);
                 RawClient client = server.connect()) {

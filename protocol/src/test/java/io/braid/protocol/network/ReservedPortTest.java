@@ -24,7 +24,7 @@ class ReservedPortTest {
     }
 
     @Test
-    void nobodyElseGetsThePortAndWhoConnectsIsRefusedUntilItIsHandedOver() throws IOException {
+    void portIsExclusiveAndRefusesConnectionsUntilHandedOver() throws IOException {
         try (ReservedPort reserved = ReservedPort.of(at(0))) {
             int port = reserved.port();
             assertThatThrownBy(() -> ReservedPort.of(at(port))).isInstanceOf(IOException.class);
@@ -40,13 +40,13 @@ class ReservedPortTest {
     }
 
     @Test
-    void connectionsOfAnEarlierListenerAreNotInTheWay() throws IOException {
+    void lingeringConnectionsOfAnEarlierListenerDoNotPreventBinding() throws IOException {
         int port;
         try (ServerSocket server = listen(0)) {
             port = server.getLocalPort();
             try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
                     InputStream received = client.getInputStream()) {
-                server.accept().close(); // who closes first keeps the connection for a while
+                server.accept().close(); // the side that closes first enters TIME_WAIT
                 assertThat(received.read()).isNegative();
             }
         }

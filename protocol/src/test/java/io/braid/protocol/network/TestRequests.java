@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Frames that the tests of the server send, and answers to them. */
+/** The request frames that the server tests send, and responses to them. */
 final class TestRequests {
     private static final byte[] METADATA_BODY = {0, 0, 0, 0};
 
@@ -42,7 +42,7 @@ final class TestRequests {
         return Frames.request(ApiKeys.FETCH, (short) 12, correlationId, new FetchRequestData());
     }
 
-    /** An answer to one of these. */
+    /** Returns a response to one of these requests. */
     private static ApiMessage answer(RequestContext request) {
         return switch (ApiKeys.forId(request.apiKey())) {
             case API_VERSIONS -> Frames.everything().apiVersionsResponse();

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** A server with a handler of the test's, on a port of its own, that counts what happens to it. */
+/** A server on a free port that uses a test's handler and counts its events. */
 final class TestServer implements AutoCloseable, NetworkListener {
     static final ServerConfig CONFIG = ServerConfig.of("TEST", "127.0.0.1", 0);
 

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In place of TLS and the socket there is a peer that takes what was flushed when the test says so. */
-@SuppressWarnings("FutureReturnValueIgnored") // what arrives is looked at
+/** A fake peer replaces TLS and the socket, and accepts flushed data when the test allows it. */
+@SuppressWarnings("FutureReturnValueIgnored") // the tests check the received data instead
 class TlsSenderTest {
     private static final int SLICE = TlsSender.SLICE_BYTES;
 
@@ -90,7 +90,7 @@ class TlsSenderTest {
     }
 
     @Test
-    void aPeerThatReadsNothingCostsOneSliceHoweverLargeItsAnswer() {
+    void peerThatReadsNothingCostsOneSliceRegardlessOfResponseSize() {
         ChannelFuture sent = channel.writeAndFlush(range(0, content.length));
         channel.flush();
 
@@ -106,7 +106,7 @@ class TlsSenderTest {
     }
 
     @Test
-    void aPeerThatKeepsUpLeavesTheEventLoopToOthersNowAndThen() {
+    void senderYieldsTheEventLoopEvenIfThePeerKeepsUp() {
         peer.keepsUp = true;
 
         channel.pipeline().writeAndFlush(range(0, content.length));
@@ -145,7 +145,7 @@ class TlsSenderTest {
     }
 
     @Test
-    void whatIsWrittenAsSoonAsThereIsRoomComesBehindWhatMadeIt() {
+    void writeFromWritabilityCallbackIsOrderedAfterQueuedData() {
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -162,7 +162,7 @@ class TlsSenderTest {
     }
 
     @Test
-    void whatWaitsIsReleasedWithTheConnection() {
+    void queuedDataIsReleasedWithTheConnection() {
         ByteBuf waiting = buffer(0, 10);
         channel.write(range(0, content.length));
         ChannelFuture sent = channel.writeAndFlush(waiting);
@@ -175,7 +175,7 @@ class TlsSenderTest {
     }
 
     @Test
-    void aFileShorterThanPromisedClosesTheConnection() {
+    void truncatedFileClosesTheConnection() {
         channel.writeAndFlush(range(content.length - 10, 20));
 
         assertThat(channel.isOpen()).isFalse();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes of version 0, which clients and brokers of other releases send and expect. */
+/** The wire format of version 0, which clients and brokers of other releases send and expect. */
 class PageMessagesTest {
 
     static Stream<Arguments> messages() {
@@ -72,7 +72,7 @@ class PageMessagesTest {
     }
 
     @Test
-    void listsOfKafkaLieInPagesInOneVersionForGood() {
+    void embeddedKafkaMessagesUseAFixedVersion() {
         ListPageRequest request = new ListPageRequest(PageApis.QUOTAS, "a", new DescribeClientQuotasRequestData());
         assertThat(hex(request)).isEqualTo("01610301000000");
         ListPageRequest asked = new ListPageRequest(PageApis.QUOTAS);

@@ -41,7 +41,7 @@ class BatchHeaderTest {
     }
 
     @Test
-    void fieldsAreThoseThatKafkaReads() {
+    void fieldsMatchKafkasDecoding() {
         ByteBuffer buffer = batch(100, 1);
         MutableRecordBatch kafka = asKafkaReadsIt(buffer);
 
@@ -66,7 +66,7 @@ class BatchHeaderTest {
     }
 
     @Test
-    void crcCoversAllFromTheAttributesOn() {
+    void crcCoversEverythingFromTheAttributes() {
         ByteBuffer buffer = batch(100, 2);
         int size = BatchHeader.sizeInBytes(buffer, AT);
         assertThat(BatchHeader.verifyCrc(buffer, AT, size)).isTrue();
@@ -86,7 +86,7 @@ class BatchHeaderTest {
     }
 
     @Test
-    void logAppendTimeLeavesWhatKafkaWouldLeave() {
+    void logAppendTimeMatchesKafkasResult() {
         for (int valueBytes : new int[] {0, 1, 2, 3, 100, 1_000, 16_384, 300_000}) {
             ByteBuffer buffer = batch(valueBytes, valueBytes);
             ByteBuffer expected = batch(valueBytes, valueBytes);
@@ -100,7 +100,7 @@ class BatchHeaderTest {
     }
 
     @Test
-    void logAppendTimeDoesNotMendAWrongCrc() {
+    void logAppendTimeDoesNotFixAnInvalidCrc() {
         ByteBuffer buffer = batch(100, 3);
         int size = BatchHeader.sizeInBytes(buffer, AT);
         buffer.put(AT + size - 1, (byte) ~buffer.get(AT + size - 1));
@@ -111,13 +111,13 @@ class BatchHeaderTest {
     }
 
     @Test
-    void crcsOfPiecesJoin() {
+    void crcsOfPiecesCanBeCombined() {
         byte[] bytes = new byte[100_000];
         new Random(3).nextBytes(bytes);
         for (int front : new int[] {0, 1, 40, 99_999, 100_000}) {
             int joined = BatchHeader.joinCrcs(
                     crc(bytes, 0, front), crc(bytes, front, bytes.length - front), bytes.length - front);
-            assertThat(joined).as("%d bytes in front", front).isEqualTo(crc(bytes, 0, bytes.length));
+            assertThat(joined).as("a first piece of %d bytes", front).isEqualTo(crc(bytes, 0, bytes.length));
         }
     }
 

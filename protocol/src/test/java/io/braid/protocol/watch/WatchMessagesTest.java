@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of version 0, which clients of earlier releases send and expect. */
+/** The wire format of version 0, which clients of earlier releases send and expect. */
 class WatchMessagesTest {
     private static final String REQUEST =
             "ffffffffffffffff" + "0000ea60" + "02" + "0161" + "056772c3bc6e" + "01" + "036e6577" + "00";
@@ -72,7 +72,7 @@ class WatchMessagesTest {
     }
 
     @Test
-    void aListThatTheBytesCannotHoldIsRefused() {
+    void listLongerThanTheDataIsRejected() {
         assertThatThrownBy(() -> read(new MetadataWatchRequest(), "ffffffffffffffff" + "0000ea60" + "ffffffff07"))
                 .isInstanceOf(MalformedException.class);
     }
